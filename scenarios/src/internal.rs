@@ -7,8 +7,10 @@ use crate::cases::scenario::{Origin, Scenario};
 use crate::document::error::ScenarioErrors;
 
 pub use crate::cases::assignment::for_assignment;
+pub use crate::cases::experiment::trial::Trial;
 pub use crate::cases::recording::{recorded_scenario, recorded_swarm};
 pub use crate::cases::scenario::Expansion;
+pub use crate::support::algorithms::Algorithm;
 
 /// Like [`Scenario::case`], with the notes and the expanded document.
 ///

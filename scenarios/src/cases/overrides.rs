@@ -7,11 +7,12 @@ use orrery_harness::subject::Subject;
 
 use crate::cases::compare::{COMPARE, PROTOCOL};
 use crate::cases::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, first_time, short};
+use crate::cases::scenario::plain;
 use crate::document::error::{Place, Problem, Problems};
 use crate::document::tree::{Entry, Table, Tree, Value, parse_value};
 use crate::format::keys::paths_to;
-use crate::support::usual::{mentions, path_meant};
-use orrery_sim::suggest::did_you_mean;
+use crate::support::algorithms::{Algorithm, all_names};
+use crate::support::usual::{mentions, path_meant, synonym};
 use orrery_sim::text::quoted_list;
 
 pub use crate::format::key_value::{Override, OverrideError};
@@ -185,11 +186,17 @@ impl Override {
         } else if TOP_LEVEL.contains(&key) {
             self.put(document, &[key], value, problems);
         } else {
-            problems.push(self.unknown(document, &knobs, parameters));
+            problems.push(self.unknown(document, subject, &knobs, parameters));
         }
     }
 
-    fn unknown(&self, document: &Tree, knobs: &[String], parameters: &[String]) -> Problem {
+    fn unknown(
+        &self,
+        document: &Tree,
+        subject: Option<&Subject>,
+        knobs: &[String],
+        parameters: &[String],
+    ) -> Problem {
         let message = format!("there is neither a variable nor a parameter `{}`", self.key);
         let problem = Problem::at(&self.key_place(), message);
         let mut deeper = paths_in_lists(document, &self.key);
@@ -208,13 +215,15 @@ impl Override {
                 .help(format!("it belongs inside a table: write {listed}"))
                 .fix(&self.key, first);
         }
+        let algorithm = algorithm_of(&plain(document), subject);
+        let parameters = parameters.iter().filter(|it| algorithm.has(it) && !knobs.contains(it));
         let own: Vec<&str> = knobs.iter().chain(parameters).map(String::as_str).collect();
         let all = [&own[..], &TOP_LEVEL, &short::KEYS.map(|(key, _)| key)].concat();
         let problem = problem.suggest(&self.key, &all, "keys");
         if problem.fix.is_some() {
             return problem;
         }
-        let listed = did_you_mean(&self.key, &own, "variables and parameters");
+        let listed = all_names("variables and parameters", &own);
         problem.help(format!(
             "{listed}\n`orrery schema` describes all parameters, and paths such as `link.loss`"
         ))
@@ -310,23 +319,40 @@ fn table_keys(document: &Tree, key: &str) -> Vec<String> {
     table.map(|table| table.keys().into_iter().map(String::from).collect()).unwrap_or_default()
 }
 
-/// Reports bugs that the protocol does not have.
-pub(crate) fn check_bugs(bugs: &[String], subject: &Subject, problems: &mut Problems) {
-    let known: Vec<&str> = subject.bugs().iter().map(|bug| bug.id).collect();
-    for bug in bugs.iter().filter(|bug| !known.contains(&bug.as_str())) {
+/// The algorithm that a document without variables chooses.
+pub(crate) fn algorithm_of(document: &Tree, subject: Option<&Subject>) -> Algorithm {
+    Algorithm::of_stated(subject, document.at("parameters").map(Tree::to_json))
+}
+
+/// Reports bugs that the protocol of `document` does not have.
+pub(crate) fn check_bugs(
+    bugs: &[String],
+    subject: &Subject,
+    document: &Tree,
+    problems: &mut Problems,
+) {
+    let is_known = |id: &str| subject.bugs().iter().any(|bug| bug.id == id);
+    for bug in bugs.iter().filter(|bug| !is_known(bug)) {
         let argument: Arc<str> = format!("--bug {bug}").into();
         let place = Place::in_argument(&argument, 6..argument.len());
         let message = format!("`{}` has no planted bug `{bug}`", subject.name());
         let problem = Problem::at(&place, message);
-        let about: Vec<_> =
-            subject.bugs().iter().filter(|it| mentions(it.summary, bug)).take(5).collect();
-        problems.push(match about.first() {
-            Some(first) => {
-                let lines: Vec<String> =
-                    about.iter().map(|it| format!("{}: {}", it.id, it.summary)).collect();
-                problem.help(lines.join("\n")).fix(bug, first.id)
-            }
-            None => problem.suggest(bug, &known, "bugs of this protocol"),
+
+        let algorithm = algorithm_of(&plain(document), Some(subject));
+        let own = || subject.bugs().iter().filter(|it| algorithm.has(it.id));
+        let ids: Vec<&str> = own().map(|it| it.id).collect();
+        let about: Vec<_> = own().filter(|it| mentions(it.summary, bug)).take(5).collect();
+        problems.push(if let Some(first) = about.first() {
+            let lines: Vec<String> =
+                about.iter().map(|it| format!("{}: {}", it.id, it.summary)).collect();
+            problem.help(lines.join("\n")).fix(bug, first.id)
+        } else if let Some(id) = synonym(bug, &ids) {
+            // Only the letter case is corrected. An id with another digit or letter is an unrelated bug.
+            problem.help(format!("did you mean `{id}`?")).fix(bug, id)
+        } else {
+            let listed = all_names("bugs of this protocol", &ids);
+            let first = ids.first().map(|id| format!("\n`orrery bugs {id}` describes one"));
+            problem.help(listed + &first.unwrap_or_default())
         });
     }
 }

@@ -291,7 +291,7 @@ impl Scenario {
                 case.and_then(|case| property_test::complete(case, saved, subject, &mut problems));
         }
         if let Some(subject) = subject {
-            check_bugs(bugs, subject, &mut problems);
+            check_bugs(bugs, subject, &document, &mut problems);
         }
         if !problems.is_empty() {
             return Err(problems.into_errors(&self.name, &self.text));

@@ -11,6 +11,7 @@ use orrery_harness::recording::{self, Recorder};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict, write_atomically};
+use orrery_scenarios::internal::Trial;
 use serde::Serialize;
 
 use super::args::{Run, Tui};
@@ -141,7 +142,10 @@ pub(super) fn execute(
     let mut reserved = NewFiles::default();
     let late_recording = late_recording(resolved, arguments, &mut reserved);
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    check_faults(resolved, made.report.verdict)?;
+    check_moments(resolved, made.report.verdict)?;
+    for note in notes_on_options(cli, resolved, arguments, &made.report) {
+        Output::aside(&format!("note: {note}"));
+    }
 
     let mut files = Files {
         recording: recording.filter(|_| written.is_ok()),
@@ -246,23 +250,33 @@ fn telling_of<'a>(
     })
 }
 
-/// Looks for the reason of a verdict in the faults that were typed.
-fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
+/// Refuses a fault whose moment has never come.
+fn check_moments(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
     let Resolved { scenario, case, overrides, subject, .. } = resolved;
     if verdict == Verdict::Unknown {
         scenario.check_moments(case, overrides, subject)?;
     }
-    if verdict == Verdict::Fail
-        && case.bugs.is_empty()
-        && let Some(option) =
-            scenario.outside_fault_model(overrides).iter().find_map(|it| it.option())
-    {
-        Output::aside(&format!(
-            "note: `--{option}` is outside the fault model of `{}`, so this can fail without a bug",
-            scenario.name()
-        ));
-    }
     Ok(())
+}
+
+/// Which of the typed options have made the run fail, and which have had no effect. It repeats the run without them.
+fn notes_on_options(
+    cli: &Cli,
+    resolved: &Resolved,
+    arguments: &Run,
+    report: &Report,
+) -> Vec<String> {
+    let Resolved { scenario, case, overrides, bugs, .. } = resolved;
+    // A saved failure is steered to its rule, so its run is not that of its options.
+    if resolved.fit.is_some() {
+        return vec![];
+    }
+    let trial = Trial::new(scenario, &cli.registry, case.seed, overrides, bugs);
+    let mut notes = Vec::from_iter(trial.blame(report));
+    if !arguments.json && !arguments.quiet {
+        notes.extend(trial.options_without_effect(report));
+    }
+    notes
 }
 
 /// Makes the run and writes its recording.
@@ -299,12 +313,23 @@ fn tell_files(resolved: &Resolved, files: &Files<'_>, output: &mut Output) -> Re
     }
     if let Some((path, entries)) = files.history {
         output.line(format!("  history:  {} entries", grouped(entries as u64)))?;
-        let (model, asked) = resolved.case.checks.judged().next().unwrap_or(("kv", LINEARIZABLE));
-        let asked = if asked == LINEARIZABLE { "" } else { &format!(" --consistency {asked}") };
-        if resolved.hosting.as_ref().is_none_or(|hosting| hosting.workload.is_none()) {
-            let path = shell_path(path);
-            output.line(format!("  judge it: {command} check {path} --model {model}{asked}"))?;
+        if entries > 0 && resolved.hosting.as_ref().is_none_or(|it| it.workload.is_none()) {
+            tell_checks(resolved, path, output)?;
         }
+    }
+    Ok(())
+}
+
+/// Proposes the checks of the history that the run itself makes. Any other model would judge a promise that nobody has made.
+fn tell_checks(resolved: &Resolved, history: &Path, output: &mut Output) -> Result<(), CliError> {
+    let (command, path) = (environment::command(), shell_path(history));
+    let mut checks = resolved.case.checks.judged().peekable();
+    if checks.peek().is_none() {
+        output.line("            This scenario names no consistency model for them.")?;
+    }
+    for (model, asked) in checks {
+        let asked = if asked == LINEARIZABLE { "" } else { &format!(" --consistency {asked}") };
+        output.line(format!("  judge it: {command} check {path} --model {model}{asked}"))?;
     }
     Ok(())
 }

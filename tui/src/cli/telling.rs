@@ -69,7 +69,11 @@ fn constant_network(resolved: &Resolved) -> Option<String> {
     let is_chosen = |name: &str| {
         resolved.overrides.iter().any(|chosen| {
             let has_time = chosen.value.contains('@');
-            chosen.key.strip_prefix("link.").unwrap_or(&chosen.key) == name && !has_time
+            // As in `AppendEntries:10ms`.
+            let has_kind = chosen.value.starts_with(char::is_uppercase);
+            // A distribution can be set by a longer path, as in `link.latency.exponential`.
+            let key = chosen.key.strip_prefix("link.").unwrap_or(&chosen.key).split('.').next();
+            key == Some(name) && !has_time && !has_kind
         })
     };
     let links = &resolved.case.links;

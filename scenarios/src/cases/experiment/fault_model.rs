@@ -1,6 +1,6 @@
 //! Relates the options of an experiment to the fault model that its protocol has registered.
 
-use orrery_harness::{Case, Definition, RunOptions, Runner};
+use orrery_harness::{Case, Definition, RunOptions, Runner, Subject};
 use orrery_sim::NodeId;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
@@ -8,10 +8,10 @@ use orrery_sim::registration::FaultModel;
 use orrery_sim::step::Event;
 
 use super::fault::{self, Fault, Kind};
+use super::named_base::is_builtin;
 use super::names::builtin_registry;
 use super::plan::{clock_change, nodes_and_change};
 use super::spans::Effect;
-use crate::cases::catalogue::Catalogue;
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;
 use crate::document::error::Problems;
@@ -30,48 +30,85 @@ pub(super) fn tolerates_no_faults(case: &Case, definition: &dyn Definition) -> b
     })
 }
 
-impl Scenario {
-    /// The options among `overrides` under which even the correct protocol of this base can fail.
-    #[doc(hidden)]
-    pub fn outside_fault_model<'o>(&self, overrides: &'o [Override]) -> Vec<&'o Override> {
-        let Some(exceeded) = self.exceeded_families(overrides) else { return vec![] };
-        let is_outside = |change: &&Override| {
-            self.families_of(change).iter().any(|family| exceeded.contains(family))
-        };
-        overrides.iter().filter(is_outside).collect()
-    }
+/// How a run goes beyond the fault model of its protocol.
+pub(super) struct Excess {
+    /// The families that the model lacks, and that of clocks if they drift too much.
+    pub foreign: Vec<Family>,
+    /// The largest number of nodes that are down or paused at one time.
+    pub most_away: u32,
+    /// The number of such nodes that the model allows.
+    pub away_at_most: u32,
+}
 
-    /// The families that the fault model of this base lacks, and those whose limits the run exceeds. `None` for another scenario.
-    fn exceeded_families(&self, overrides: &[Override]) -> Option<Vec<Family>> {
-        if Catalogue::builtin().base(self.name())?.text() != self.text() {
+impl Excess {
+    /// It makes the run. `None` for a protocol of a user, which may have the default model only because it states none.
+    pub(super) fn of(case: &Case, subject: &Subject) -> Option<Self> {
+        if !is_builtin(subject) {
             return None;
         }
-        let registry = builtin_registry();
-        let case = self.case(&registry, None, overrides, &[]).ok()?;
-        let definition = registry.get(&case.protocol)?.definition();
-        let model = model_of(&case, definition)?;
-
-        let has_too_many_down = most_nodes_away(&case, definition)? > model.down_at_most;
+        let model = model_of(case, subject.definition())?;
         let drifts_too_much = case.plan.items.iter().any(|item| {
             matches!(item.action, Action::ClockRate { ppb, .. } if ppb.unsigned_abs() > model.drift_ppb)
         });
-        let is_exceeded = |family: &Family| {
-            !model.families.contains(family)
-                || (has_too_many_down && family.traits().takes_node_away)
-                || (drifts_too_much && *family == Family::Clock)
+        let is_foreign = |family: &Family| {
+            !model.families.contains(family) || (drifts_too_much && *family == Family::Clock)
         };
-        Some(Family::ALL.into_iter().filter(is_exceeded).collect())
+        Some(Self {
+            foreign: Family::ALL.into_iter().filter(is_foreign).collect(),
+            most_away: most_nodes_away(case, subject.definition())?,
+            away_at_most: model.down_at_most,
+        })
+    }
+}
+
+impl Scenario {
+    /// The options among `overrides` under which even the correct protocol can fail.
+    #[doc(hidden)]
+    pub fn outside_fault_model<'o>(&self, overrides: &'o [Override]) -> Vec<&'o Override> {
+        let registry = builtin_registry();
+        let case = self.case(&registry, None, overrides, &[]).ok();
+        let excess = case.and_then(|case| Excess::of(&case, registry.get(&case.protocol)?));
+        excess.map_or_else(Vec::new, |excess| self.options_beyond(&excess, overrides))
+    }
+
+    /// The options among `overrides` that have a part in `excess`.
+    pub(super) fn options_beyond<'o>(
+        &self,
+        excess: &Excess,
+        overrides: &'o [Override],
+    ) -> Vec<&'o Override> {
+        let mut families = excess.foreign.clone();
+        if excess.most_away > excess.away_at_most {
+            families.extend(Family::ALL.into_iter().filter(|it| it.traits().takes_node_away));
+        }
+        self.options_of_families(&families, overrides)
+    }
+
+    /// The options among `overrides` that cause a fault of one of these families.
+    pub(super) fn options_of_families<'o>(
+        &self,
+        families: &[Family],
+        overrides: &'o [Override],
+    ) -> Vec<&'o Override> {
+        let causes_one = |change: &&Override| {
+            self.families_of(change).iter().any(|family| families.contains(family))
+        };
+        overrides.iter().filter(causes_one).collect()
     }
 
     /// The families of the faults that an option causes.
     fn families_of(&self, change: &Override) -> Vec<Family> {
-        match change.option() {
-            Some("loss") => vec![Family::Loss],
-            Some("latency") => vec![Family::Delay],
+        match change.key.as_str() {
+            "loss" | "link.loss" => vec![Family::Loss],
+            "latency" | "link.latency" => vec![Family::Delay],
+            "link.duplicate" => vec![Family::Duplication],
+            _ if change.fault().is_none() => vec![],
             _ => {
                 let document = self.document_with(std::slice::from_ref(change));
                 let faults = fault::read_all(&document, &mut Problems::default());
-                faults.iter().flat_map(families_of_fault).collect()
+                // The others are those of the file.
+                let typed = faults.iter().filter(|fault| fault.tree.place.is_argument());
+                typed.flat_map(families_of_fault).collect()
             }
         }
     }

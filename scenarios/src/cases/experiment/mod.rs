@@ -10,6 +10,7 @@
 //! and means what they mean today.
 
 mod base;
+mod blame;
 mod fault;
 pub(crate) mod fault_model;
 mod file;
@@ -17,11 +18,13 @@ mod moments;
 mod named;
 mod named_base;
 mod names;
+mod no_effect;
 mod plan;
 mod remarks;
 mod script;
 pub(crate) mod short;
 mod spans;
+pub(crate) mod trial;
 mod who;
 
 use orrery_harness::Subject;

@@ -8,11 +8,12 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::units::Moment;
 
 use super::fault::{self, Begin};
-use super::who::Planned;
+use super::who::{Planned, Who};
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;
 use crate::document::error::{Problems, ScenarioErrors};
 use crate::document::tree::Tree;
+use crate::support::algorithms::Algorithm;
 use crate::support::usual::normal;
 
 fn moments_of(subject: Option<&Subject>) -> Vec<&'static Moment> {
@@ -27,13 +28,9 @@ fn named(moments: &[&'static Moment], word: &str) -> Option<&'static Moment> {
 }
 
 /// The predicate that `text` stands for. The reader of the plan checks it.
-pub(super) fn predicate(
-    text: &str,
-    tree: &Tree,
-    subject: Option<&Subject>,
-    nodes: Option<u32>,
-) -> Planned<String> {
-    let moments = moments_of(subject);
+pub(super) fn predicate(text: &str, tree: &Tree, who: &Who<'_>) -> Planned<String> {
+    let Who { subject, nodes, .. } = *who;
+    let mut moments = moments_of(subject);
     if let Some(moment) = named(&moments, text) {
         return Ok(moment.predicate(nodes.unwrap_or(1)));
     }
@@ -41,6 +38,7 @@ pub(super) fn predicate(
     if !is_word || subject.is_none() || EventKind::of_word(text).is_some() {
         return Ok(text.into());
     }
+    moments.retain(|moment| who.algorithm.has(moment.name));
     let mut help = vec![String::from("write a time (`2s`), or an event (`deliver to n2`)")];
     if !moments.is_empty() {
         help[0].push_str(", or one of the protocol's moments:");
@@ -93,9 +91,14 @@ impl Scenario {
             let Some(reached) = reached.as_ref().filter(|it| !it.contains(&moment.name)) else {
                 continue;
             };
-            let message = format!("the moment `{}` never comes in this run", moment.name);
+            let algorithm = Algorithm::of(Some(subject), &case.parameters);
+            let mut message = format!("the moment `{}` never comes in this run", moment.name);
+            if !algorithm.has(moment.name) {
+                message.push_str(": it belongs to another variant of the protocol");
+            }
             let mut help = vec![String::from("the protocol's moments are:")];
-            help.extend(moments.iter().map(|Moment { name, meaning, .. }| {
+            let own = moments.iter().filter(|moment| algorithm.has(moment.name));
+            help.extend(own.map(|Moment { name, meaning, .. }| {
                 let fate = if reached.contains(name) { "" } else { " (not in this run)" };
                 format!("{name}: {meaning}{fate}")
             }));

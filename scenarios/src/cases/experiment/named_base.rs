@@ -141,7 +141,7 @@ impl Scenario {
     }
 }
 
-fn is_builtin(subject: &Subject) -> bool {
+pub(super) fn is_builtin(subject: &Subject) -> bool {
     builtin_registry()
         .get(subject.name())
         .is_some_and(|builtin| builtin.summary() == subject.summary())

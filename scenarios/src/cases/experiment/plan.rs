@@ -60,6 +60,7 @@ pub(super) fn add(
     let spans = if needs_plan { Spans::of_plan(&mut items) } else { Spans::default() };
     let who = Who {
         subject,
+        algorithm: crate::cases::overrides::algorithm_of(document, subject),
         nodes: document.at("nodes").and_then(Tree::as_count).filter(|nodes| *nodes <= NODES_MAX),
         groups: crate::cases::groups::of(document, subject),
         victim: victim.unwrap_or_else(|| base.map_or("n1", |base| base.target).into()),
@@ -168,12 +169,7 @@ impl Planner<'_> {
     fn trigger(&self, fault: &Fault) -> Planned<Trigger> {
         Ok(match &fault.when.begin {
             Begin::At(time) => Trigger::At(*time),
-            Begin::Event(text) => Trigger::When(moments::predicate(
-                text,
-                &fault.tree,
-                self.who.subject,
-                self.who.nodes,
-            )?),
+            Begin::Event(text) => Trigger::When(moments::predicate(text, &fault.tree, &self.who)?),
             Begin::AtWork if is_lasting(fault) => Trigger::At(Duration::ZERO),
             Begin::AtWork => self.at_work.clone(),
         })

@@ -14,6 +14,7 @@ use super::fault::Fault;
 use super::moments::role_at;
 use crate::document::error::{Problem, Problems};
 use crate::format::read::NODES_MAX;
+use crate::support::algorithms::Algorithm;
 
 pub(super) type Planned<T> = Result<T, Box<Problem>>;
 
@@ -22,6 +23,7 @@ const NO_EFFECT: &str = "it has no effect";
 /// What the words for nodes mean in a scenario.
 pub(super) struct Who<'a> {
     pub subject: Option<&'a Subject>,
+    pub algorithm: Algorithm,
     pub nodes: Option<u32>,
     pub groups: Groups,
     /// The node or role that an empty list means.

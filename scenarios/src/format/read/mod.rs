@@ -38,6 +38,8 @@ use crate::format::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
 use crate::format::keys::{self, GROUPS};
 use crate::format::plan_file::PlanFile;
 use crate::format::short_keys::{KEYS, Kind as FaultKind};
+use crate::support::algorithms::{Algorithm, all_names};
+use orrery_sim::suggest::closest;
 use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
@@ -46,6 +48,7 @@ use settings::{NUMBERS, SETTINGS};
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
 pub(crate) use machines::has_slow_syncs;
+pub(crate) use parameters::parameter_variants;
 pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;
 
@@ -74,6 +77,7 @@ pub(crate) struct ReadContext<'a> {
     pub parts: &'a Parts,
     pub clients: u32,
     pub subject: Option<&'a Subject>,
+    pub algorithm: &'a Algorithm,
     /// The items of the plan by name.
     pub items: BTreeMap<String, Named>,
     /// The other item names that are accepted.
@@ -133,7 +137,11 @@ impl ReadContext<'_> {
         };
         let known = vocabulary::meant(written, names);
         if known.is_none() {
-            let hint = did_you_mean(written, names, &format!("{what}s of this protocol"));
+            let own = self.algorithm.own(names.iter().copied());
+            let hint = match closest(written, &own) {
+                Some(name) => format!("did you mean `{name}`?"),
+                None => all_names(&format!("{what}s of this protocol"), &own),
+            };
             let message = format!("this protocol has no {what} `{written}`");
             problems.push(tree.problem(message).help(hint));
         }
@@ -269,6 +277,7 @@ pub(crate) fn case(
     // The number of nodes may be drawn. Nodes that are named must exist in every run.
     let least = swarm.as_ref().and_then(|swarm| swarm.nodes_at_least).or(nodes);
     let context = ReadContext {
+        algorithm: &Algorithm::of(subject, &parameters),
         nodes: least,
         parts,
         clients: clients.count,
@@ -487,6 +496,7 @@ const ANYTHING: ReadContext<'_> = ReadContext {
     parts: Parts::NONE,
     clients: u32::MAX,
     subject: None,
+    algorithm: Algorithm::ANY,
     items: BTreeMap::new(),
     others: Others::Any,
     has_drawn_items: false,

@@ -46,6 +46,16 @@ pub(super) fn parameters(
     }
 }
 
+/// The words that a parameter can be, if it is an enum. `parameter` is a property of `schema`.
+pub(crate) fn parameter_variants(parameter: &Json, schema: &Json) -> Vec<Json> {
+    let named = parameter["$ref"].as_str().and_then(|path| schema.pointer(path.strip_prefix('#')?));
+    let kind = named.unwrap_or(parameter);
+    let list = |key: &str| kind[key].as_array().into_iter().flatten();
+    let parts = list("oneOf").chain(list("anyOf"));
+    let nested = parts.flat_map(|part| parameter_variants(part, schema));
+    list("enum").chain(kind.get("const")).cloned().chain(nested).collect()
+}
+
 /// The errors that single parameters cause, each at its own key. A parameter causes an error if the table has that error,
 /// the parameter alone has it too, and the defaults do not.
 fn one_by_one(table: &Table, subject: &Subject, nodes: u32) -> Vec<Problem> {

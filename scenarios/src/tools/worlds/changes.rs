@@ -8,6 +8,7 @@ use orrery_sim::Duration;
 
 use super::{Alternatives, NODES, of_protocol, set};
 use crate::cases::overrides::Override;
+use crate::format::read::parameter_variants;
 
 /// The names that can change, each with its values. Without values, they follow from the value in the scenario.
 #[derive(Default)]
@@ -20,7 +21,7 @@ impl Changes {
         let parameters = schema["properties"].as_object().into_iter().flatten();
         let mut all: Vec<_> = parameters
             .filter(|(name, _)| !is_declared(name))
-            .map(|(name, parameter)| (name.clone(), variants(parameter, schema)))
+            .map(|(name, parameter)| (name.clone(), parameter_variants(parameter, schema)))
             .chain([(NODES.into(), vec![json!(5)])])
             .collect();
         for world in of_protocol(protocol) {
@@ -44,15 +45,6 @@ impl Changes {
 
 fn key(name: &str) -> String {
     if name == NODES { name.into() } else { format!("parameters.{name}") }
-}
-
-/// The words that a parameter can be, if it is an enum.
-fn variants(parameter: &Json, schema: &Json) -> Vec<Json> {
-    let named = parameter["$ref"].as_str().and_then(|path| schema.pointer(path.strip_prefix('#')?));
-    let kind = named.unwrap_or(parameter);
-    let list = |key: &str| kind[key].as_array().into_iter().flatten();
-    let nested = list("oneOf").chain(list("anyOf")).flat_map(|part| variants(part, schema));
-    list("enum").chain(kind.get("const")).cloned().chain(nested).collect()
 }
 
 /// Other values for a switch, a count, a probability, a duration or a range of durations.

@@ -1,10 +1,12 @@
 //! A protocol's name or a short file, with the options of the command line.
 
+mod advice;
 mod drawn;
 mod expanded;
 mod fault_models;
 mod moments;
 mod names;
+mod numbers;
 mod other_units;
 mod reports;
 mod swarms;

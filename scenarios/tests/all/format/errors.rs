@@ -221,7 +221,7 @@ fn overrides_are_errors_of_the_command_line() {
     let error = loaded.case(&registry(), None, &[], &["R2".into()]).unwrap_err();
     assert_eq!(
         error.plain(),
-        "--bug R2: `raft` has no planted bug `R2`\n  help: did you mean `R1`?\n"
+        "--bug R2: `raft` has no planted bug `R2`\n  help: the bugs of this protocol are `R1`\n        `orrery bugs R1` describes one\n"
     );
 }
 

@@ -3,6 +3,7 @@
 use clap::Arg;
 use orrery_harness::Subject;
 use orrery_scenarios::Scenario;
+use orrery_scenarios::internal::Algorithm;
 use orrery_sim::NodeId;
 use orrery_sim::base::Base;
 
@@ -63,10 +64,12 @@ impl Interpreter {
         let scenario = self.cli.catalogue.load(words.first()?).ok()?;
         let subject = self.cli.registry.get(scenario.protocol())?;
         let typed = words.windows(2).find(|pair| pair[0] == "--nodes");
-        let nodes = typed
-            .and_then(|pair| pair[1].parse().ok())
-            .or_else(|| Some(scenario.case(&self.cli.registry, None, &[], &[]).ok()?.nodes));
-        Some(Run { scenario, subject, nodes: nodes.unwrap_or(0) })
+        let case = scenario.case(&self.cli.registry, None, &[], &[]).ok();
+        let nodes =
+            typed.and_then(|pair| pair[1].parse().ok()).or(case.as_ref().map(|it| it.nodes));
+        let parameters = case.map(|case| case.parameters).unwrap_or_default();
+        let algorithm = Algorithm::of(Some(subject), &parameters);
+        Some(Run { scenario, subject, algorithm, nodes: nodes.unwrap_or(0) })
     }
 }
 
@@ -91,6 +94,7 @@ fn plain<T: ToString>(texts: impl IntoIterator<Item = T>, end: &str) -> Offers {
 struct Run<'a> {
     scenario: Scenario,
     subject: &'a Subject,
+    algorithm: Algorithm,
     nodes: u32,
 }
 
@@ -99,16 +103,17 @@ impl Run<'_> {
     fn values(&self, flag: &str, word: &str) -> (usize, Offers) {
         let after = |signs: &[char]| word.rfind(signs).map_or(0, |sign| sign + 1);
         let messages = self.subject.vocabulary().map_or(&[][..], |words| words.messages);
+        let messages = self.algorithm.own(messages.iter().copied());
         match flag {
             "set" => (0, self.keys()),
             "bug" => {
-                let bugs = self.subject.bugs().iter();
+                let bugs = self.subject.bugs().iter().filter(|bug| self.algorithm.has(bug.id));
                 (0, bugs.map(|bug| (format!("{} ", bug.id), bug.summary.into())).collect())
             }
             "latency" | "loss" if word.contains('@') => (after(&['@']), plain(["2s..5s"], " ")),
             _ if word.contains('@') => (after(&['@']), self.times()),
             "latency" => (0, plain(["50ms", "10ms..80ms"], " ")),
-            "loss" => (0, plain(["10%"].iter().chain(messages), " ")),
+            "loss" => (0, plain(["10%"].iter().chain(&messages), " ")),
             "cut" | "vote-no" => (after(&[',', '-', '>']), plain(self.nodes(), "")),
             _ if FAULTS.contains(&flag) => {
                 (after(&[',', '/']), self.targets(if flag == "clock" { ":" } else { "@" }))
@@ -129,6 +134,7 @@ impl Run<'_> {
     fn targets(&self, end: &str) -> Offers {
         let aliases = self.base().map_or(&[][..], |base| base.aliases);
         let roles = self.subject.vocabulary().map_or(&[][..], |words| words.roles);
+        let roles = self.algorithm.own(roles.iter().copied());
         let mut words: Vec<&str> = aliases.iter().map(|(alias, _)| *alias).collect();
         words.extend(roles.iter().filter(|role| aliases.iter().all(|(alias, _)| alias != *role)));
         let usual = self.base().map(|base| base.target);
@@ -139,6 +145,7 @@ impl Run<'_> {
     fn times(&self) -> Offers {
         let times = [("2s..5s", "from one time to another"), ("2s", "at a time")];
         let moments = self.base().into_iter().flat_map(Base::moments);
+        let moments = moments.filter(|moment| self.algorithm.has(moment.name));
         let all = times.into_iter().chain(moments.map(|moment| (moment.name, moment.meaning)));
         all.map(|(when, meaning)| (format!("{when} "), meaning.into())).collect()
     }
@@ -151,7 +158,7 @@ impl Run<'_> {
         let schema = self.subject.definition().parameters_schema();
         for (key, parameter) in schema["properties"].as_object().into_iter().flatten() {
             let text = format!("{key}=");
-            if offers.iter().all(|(knob, _)| *knob != text) {
+            if self.algorithm.has(key) && offers.iter().all(|(knob, _)| *knob != text) {
                 offers.push((text, parameter["description"].as_str().unwrap_or_default().into()));
             }
         }

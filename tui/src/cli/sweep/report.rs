@@ -255,9 +255,11 @@ pub(super) fn verdicts(results: &SweepResults, output: &mut Output) -> Result<()
         output
             .line(format!("  seed {}: {} {}", failure.seed, failure.verdict, failure.found_by))?;
         output.folded(&format!("    {}", failure.fact), 4)?;
-        output.line(format!("    {command} tui {} --at violation", failure.token))?;
         if failure.verdict == Verdict::Fail {
+            output.line(format!("    {command} tui {} --at violation", failure.token))?;
             output.line(format!("    {command} shrink {}", failure.token))?;
+        } else {
+            output.line(format!("    {command} tui {}", failure.token))?;
         }
     }
     let hidden = report.failed.saturating_sub(report.failures.len() as u64);

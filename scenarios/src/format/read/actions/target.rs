@@ -78,8 +78,12 @@ pub(super) fn target(
     if let Some((_, meaning)) = aliases.iter().find(|it| it.0.eq_ignore_ascii_case(written)) {
         return target(&tree.made(&(*meaning).into()), context, problems);
     }
-    let mut known = roles.unwrap_or(&[LEADER]).to_vec();
-    known.extend(aliases.iter().map(|(alias, _)| alias));
+    let mut known = context.algorithm.own(roles.unwrap_or(&[LEADER]).iter().copied());
+    for (alias, _) in aliases {
+        if !known.contains(alias) {
+            known.push(alias);
+        }
+    }
     problems.push(no_node(tree, written, &known, context));
     None
 }
@@ -92,9 +96,9 @@ fn no_node(tree: &Tree, written: &str, roles: &[&str], context: &ReadContext<'_>
     if let Some(hint) = context.parts.hint(written) {
         return problem.help(hint);
     }
-    let help = match &roles[..roles.len().min(4)] {
+    let help = match roles {
         [] => String::from("this protocol has no roles: write a node, such as `n1`"),
-        first => format!("write a node such as `n1`, or a role such as {}", quoted_list(first)),
+        _ => format!("write a node such as `n1`, or one of the roles {}", quoted_list(roles)),
     };
     if ["random", "any"].contains(&written.to_lowercase().as_str()) {
         return problem
