@@ -1,8 +1,9 @@
 //! What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
 
 pub use crate::find::hunt::coverage::is_still_growing;
-pub use crate::find::sweep::report::slowest_recovery;
+pub use crate::find::sweep::report::{idle_cost, slowest_recovery};
 pub use crate::run::runner::drawn::drawn_case;
+pub use crate::run::runner::idle::Cost;
 pub use crate::run::spec::case::DrawnSwarm;
 pub use crate::run::spec::options::{Gauge, Position};
 pub use crate::run::verdict::migrate::current_rule_name;

@@ -239,6 +239,8 @@ fn a_constant_latency_or_loss_is_stated() {
         ("--latency 10ms..80ms --loss 5%", Some("messages take 10ms to 80ms, and 5% are lost")),
         ("--latency 300ms@1s..2s --loss 50%@1s..2s", None),
         ("--loss AppendEntries:30%", None),
+        ("--latency AppendEntries:10ms..90ms", None),
+        ("--set link.latency.exponential=40ms", Some("messages take on average 40ms")),
     ] {
         let text = out(&folder.typed(&format!("run raft --duration 2s {options}")));
         let stated = text.lines().find_map(|row| row.strip_prefix("  Throughout the run, "));

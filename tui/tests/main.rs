@@ -2,6 +2,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 
+mod advice;
 mod cli;
 mod counterexamples;
 mod coursework;

@@ -19,6 +19,7 @@ use crate::run::protocol::definition::{Definition, NodeKind};
 use crate::run::protocol::host::Hosting;
 use crate::run::protocol::kernel;
 use crate::run::runner::Runner;
+use crate::run::runner::idle::Cost;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
@@ -52,6 +53,8 @@ pub struct Conclusion {
     pub checklist: Checklist,
     /// How far the protocol has come, if it says.
     pub progress: Option<Progress>,
+    /// What the nodes have sent and written while they had no work.
+    pub(crate) idle_cost: Cost,
 }
 
 /// What the protocol declares.
@@ -203,6 +206,7 @@ impl Subject {
     pub fn conclude(&self, case: &Case, options: &RunOptions) -> Result<Conclusion, CaseError> {
         let mut runner = Runner::at_end(self.definition(), case, options)?;
         let progress = Progress::of(&runner);
+        let idle_cost = runner.idle_cost();
         let mut report = runner.conclude();
         let (mut properties, mut checklist) = runner.into_results();
         // The checklist of a replay has only the saved rule. The run's own says more, so it stays if its verdict is the same.
@@ -213,7 +217,7 @@ impl Subject {
             checklist = replay.checklist.clone();
         }
         self.apply_replay_verdict(&mut report, &mut properties);
-        Ok(Conclusion { report, properties, checklist, progress })
+        Ok(Conclusion { report, properties, checklist, progress, idle_cost })
     }
 
     /// Like [`run`](Self::run), with the result of each property, and with what a report tells about the run. With `has_curves`,

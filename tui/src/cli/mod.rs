@@ -54,6 +54,7 @@ mod student;
 mod summary;
 mod sweep;
 mod telling;
+mod transcript;
 mod tui;
 mod verify;
 #[cfg(feature = "web")]

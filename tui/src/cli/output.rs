@@ -122,8 +122,13 @@ impl Output {
 
     /// An output that discards everything.
     pub(super) fn nowhere() -> Self {
+        Self::to(io::sink())
+    }
+
+    /// An output without colours that goes to `out`.
+    pub(super) fn to(out: impl Write + 'static) -> Self {
         let brush = Brush { has_colour: false, escape: String::new() };
-        Self { out: Box::new(io::sink()), brush, screen: None, is_verbose: false, rows: 0 }
+        Self { out: Box::new(out), brush, screen: None, is_verbose: false, rows: 0 }
     }
 
     /// From now on, wraps and shortens the output if it goes to a terminal.

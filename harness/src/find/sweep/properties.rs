@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Outcome;
+use crate::run::runner::idle::Cost;
 use crate::run::verdict::properties::{PropertyResult, PropertyStatus, Recovery};
 use crate::view::report::progress::{Answers, Status};
 
@@ -29,6 +30,9 @@ pub(super) struct Run {
     /// The sites whose rare paths it has taken. Only property tests tell them, and these keep no file.
     #[serde(skip)]
     pub rare_paths: std::collections::BTreeSet<String>,
+    /// Only comparisons use it, and these keep no file.
+    #[serde(skip)]
+    pub idle_cost: Cost,
 }
 
 impl Run {
@@ -42,6 +46,7 @@ impl Run {
             messages: None,
             recovery: None,
             rare_paths: std::collections::BTreeSet::new(),
+            idle_cost: Cost::ZERO,
         }
     }
 

@@ -7,6 +7,7 @@ use serde::Serialize;
 use orrery_sim::ledger::Family;
 
 use crate::run::checks::checklist::Checklist;
+use crate::run::runner::idle::Cost;
 use crate::run::verdict::properties::Recovery;
 use crate::run::verdict::report::Verdict;
 use crate::view::report::progress::{Answer, Question, Status};
@@ -125,6 +126,13 @@ pub struct SweepResults {
     /// The sites whose rare paths some run has taken.
     #[serde(skip)]
     pub(crate) rare_paths: BTreeSet<String>,
+    #[serde(skip)]
+    pub(super) idle_cost: Cost,
+}
+
+/// What the nodes of all runs have sent and written while they had no work. Runs from a progress file add nothing.
+pub const fn idle_cost(results: &SweepResults) -> Cost {
+    results.idle_cost
 }
 
 /// How long the slowest goal of a sweep has taken after the faults, in words. `None` without such a goal.
@@ -189,6 +197,7 @@ pub(super) struct Totals {
     messages: u64,
     slowest_recovery: Option<Recovery>,
     rare_paths: BTreeSet<String>,
+    idle_cost: Cost,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -225,6 +234,7 @@ impl Totals {
             messages: 0,
             slowest_recovery: None,
             rare_paths: BTreeSet::new(),
+            idle_cost: Cost::ZERO,
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -244,6 +254,7 @@ impl Totals {
         self.progress.add(&run);
         self.slowest_recovery = self.slowest_recovery.take().max(run.recovery.take());
         self.rare_paths.append(&mut run.rare_paths);
+        self.idle_cost += run.idle_cost;
         self.messages += run.messages.unwrap_or(0);
         for (question, answer) in &run.answers {
             let first = AnswerOfRuns { runs: 0, first: run.outcome.seed };
@@ -332,6 +343,7 @@ impl Totals {
             messages: self.messages,
             slowest_recovery: self.slowest_recovery,
             rare_paths: self.rare_paths,
+            idle_cost: self.idle_cost,
         }
     }
 }

@@ -10,6 +10,7 @@ mod backlog;
 mod conclude;
 pub(crate) mod drawn;
 mod goals;
+pub(crate) mod idle;
 mod ignored;
 mod lateness;
 pub(crate) mod lives;
@@ -58,6 +59,7 @@ use crate::support::panics;
 use backlog::Backlog;
 use drawn::Drawn;
 use goals::GoalState;
+use idle::{Cost, IdleMeter};
 pub(crate) use ignored::Ignored;
 use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
@@ -135,6 +137,7 @@ pub struct Runner {
     last_fault: Option<LastFault>,
     transitions: Sequence<Transition>,
     outages: Outages,
+    idle: IdleMeter,
     /// Present if the run has so many nodes that their messages can fill the memory.
     backlog: Option<Box<Backlog>>,
 
@@ -158,7 +161,7 @@ pub struct Runner {
 orrery_sim::clone_by_fields! {
     Runner: definition new_version case administrative world hosted is_driven gauge explains monitors stretch membership conformance oracles
     goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
-    transitions outages backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
+    transitions outages idle backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
@@ -222,6 +225,7 @@ impl Runner {
             last_fault: None,
             transitions: Sequence::new(),
             outages: Outages::default(),
+            idle: IdleMeter::NEW,
             failure: None,
             violated: BTreeMap::new(),
             ignored: vec![],
@@ -532,6 +536,11 @@ impl Runner {
     /// The statistics of the run so far.
     pub(crate) fn measure(&self) -> BTreeMap<String, report::Measured> {
         statistics::measure(&*self.definition, &self.world, &self.notes, self.case().clients.until)
+    }
+
+    /// What the nodes have sent and written so far while they had no work.
+    pub(crate) const fn idle_cost(&self) -> Cost {
+        self.idle.cost
     }
 
     /// The approximate size of a copy in bytes.

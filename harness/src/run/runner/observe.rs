@@ -41,6 +41,7 @@ impl Runner {
         if !self.world.last().notes.is_empty() {
             self.keep_notes();
         }
+        self.idle.observe(&self.world, self.last_note.as_ref().map(|note| note.time));
 
         // Safety comes before liveness: if one event breaks both, the invariant is the failure that is reported.
         let violations = self.monitors.after(self.world.last(), (&self.world).into());

@@ -39,8 +39,7 @@ use crate::format::keys::{self, GROUPS};
 use crate::format::plan_file::PlanFile;
 use crate::format::short_keys::{KEYS, Kind as FaultKind};
 use crate::support::algorithms::{Algorithm, all_names};
-use orrery_sim::suggest::closest;
-use orrery_sim::suggest::did_you_mean;
+use orrery_sim::suggest::{closest, did_you_mean};
 
 use names::Named;
 use parts::Parts;

@@ -5,11 +5,13 @@ mod table;
 use std::collections::BTreeMap;
 
 use orrery_harness::Verdict;
+use orrery_harness::internal::{Cost, idle_cost};
 use orrery_harness::progress::{Answer, Question};
 use orrery_harness::sweep::{
     AnswerOfRuns, Column, FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport,
 };
 use orrery_scenarios::Override;
+use orrery_scenarios::internal::Trial;
 use serde::Serialize;
 
 use super::args::{Compare, Which};
@@ -31,6 +33,9 @@ struct Row {
     scenario: String,
     protocol: String,
     nodes: u32,
+    /// The fewest nodes, if each run draws their number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    nodes_at_least: Option<u32>,
     /// The token that reproduces its first run.
     token: String,
     as_expected: bool,
@@ -40,6 +45,7 @@ struct Row {
     answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     /// Completed operations per second of simulated time.
     operations_per_s: Option<f64>,
+    /// The costs of a completed operation, without those of idle time.
     messages_per_operation: Option<f64>,
     bytes_per_operation: Option<f64>,
     forced_writes_per_operation: Option<f64>,
@@ -78,6 +84,7 @@ pub(super) fn compare(
     let total = (seeds.end - seeds.start) * contestants.len() as u64;
     let bar = sweep_command::progress(total, arguments.json);
     let mut rows = Vec::new();
+    let mut notes = Vec::new();
     let mut exit = Exit::AsExpected;
     for (place, (entry, resolved)) in contestants.into_iter().enumerate() {
         let mut case = resolved.case.clone();
@@ -99,14 +106,22 @@ pub(super) fn compare(
             Some(_) => format!("{entry} {}", values[place % values.len()]),
         };
         let this_exit = sweep_command::exit(&results);
+        let idle = idle_cost(&results);
         counted.push((entry, results.distribution));
         if this_exit != Exit::AsExpected && exit != Exit::NotAsExpected {
             exit = this_exit;
         }
-        let row = row(name, &resolved, &chosen, seeds.start, results.report);
+        let row = row(name, &resolved, &chosen, seeds.start, results.report, idle);
         rows.push(Row { answers: results.answers, ..row });
+        if !arguments.json && ends_equal_values(&rows, values.len()) {
+            notes.extend(why_equal(cli, &resolved, seeds.start, &values[0]));
+        }
     }
     bar.finish_and_clear();
+    notes.dedup();
+    for note in notes {
+        Output::aside(&format!("note: {note}"));
+    }
     if arguments.json {
         output.json(&Comparison { seeds: [seeds.start, seeds.end], compared: &rows })?;
     } else {
@@ -129,6 +144,21 @@ pub(super) fn compare(
         return arguments.plot.show(&plots, exit, output);
     }
     Ok(exit)
+}
+
+/// Whether the last row is that of the last of so many varied values, and all these values have given the same numbers.
+fn ends_equal_values(rows: &[Row], values: usize) -> bool {
+    if values < 2 || !rows.len().is_multiple_of(values) {
+        return false;
+    }
+    rows[rows.len() - values..].windows(2).all(|pair| pair[0].stats == pair[1].stats)
+}
+
+/// Why the varied setting, which is the last one of `resolved`, gives the same run as with its first value.
+fn why_equal(cli: &Cli, resolved: &Resolved, seed: u64, first_value: &str) -> Option<String> {
+    let Resolved { scenario, overrides, bugs, .. } = resolved;
+    let trial = Trial::new(scenario, &cli.registry, seed, overrides, bugs);
+    trial.why_values_are_equal(overrides.last()?, first_value)
 }
 
 /// The values of `--vary`; none without it.
@@ -215,6 +245,7 @@ fn row(
     chosen: &[String],
     first: u64,
     report: SweepReport,
+    idle: Cost,
 ) -> Row {
     // The statistics of parts come last. They are many, so the table has only those that the scenario names.
     let mut known = Column::all(&resolved.subject, &resolved.case.parameters);
@@ -228,12 +259,13 @@ fn row(
         scenario: report.scenario.clone(),
         protocol: resolved.case.protocol.clone(),
         nodes: resolved.case.nodes,
+        nodes_at_least: resolved.case.swarm.as_ref().and_then(|swarm| swarm.nodes_at_least),
         token: resolved.token(first),
         as_expected: report.as_expected,
         operations_per_s: ratio(stats, "operations", "sim_time"),
-        messages_per_operation: ratio(stats, "messages", "operations"),
-        bytes_per_operation: ratio(stats, "bytes", "operations"),
-        forced_writes_per_operation: ratio(stats, "forced_writes", "operations"),
+        messages_per_operation: per_operation(stats, "messages", idle.messages),
+        bytes_per_operation: per_operation(stats, "bytes", idle.bytes),
+        forced_writes_per_operation: per_operation(stats, "forced_writes", idle.forced_writes),
         known,
         answers: BTreeMap::new(),
         counts: report.counts,
@@ -250,29 +282,31 @@ fn ratio(stats: &BTreeMap<String, Summary>, of: &str, per: &str) -> Option<f64> 
     (0.0 < per).then(|| of / per)
 }
 
+/// A cost for each completed operation. `idle` is the part of that cost, in all runs together, that no operation has caused.
+#[expect(clippy::float_arithmetic, clippy::cast_precision_loss, reason = "a printed decimal")]
+fn per_operation(stats: &BTreeMap<String, Summary>, cost: &str, idle: u64) -> Option<f64> {
+    let (cost, operations) = (stats.get(cost)?, stats.get("operations")?.mean);
+    let of_work = (cost.mean - idle as f64 / cost.n as f64).max(0.0);
+    (0.0 < operations).then(|| of_work / operations)
+}
+
+/// The verdicts, from the best to the worst.
+const VERDICTS: [Verdict; 4] = [Verdict::Pass, Verdict::Unknown, Verdict::Fail, Verdict::Error];
+
 impl Row {
+    fn runs(&self) -> u64 {
+        self.counts.values().sum()
+    }
+
     /// The mean of a statistic; `None` if the runs do not have it.
     fn mean(&self, name: &str) -> Option<f64> {
         self.stats.get(name).map(|summary| summary.mean)
     }
 
-    /// Its worst answer to a question, with the number of such runs if others differ.
-    fn answer(&self, question: Question) -> Option<String> {
-        let counts = self.answers.get(&question)?;
-        let (worst, AnswerOfRuns { runs, .. }) = counts.last_key_value()?;
-        let all: u64 = self.counts.values().sum();
-        Some(if *runs == all {
-            worst.words().into()
-        } else {
-            format!("{} {runs}/{all}", worst.words())
-        })
-    }
-
-    /// Its verdict, with the number of runs if they differ.
-    fn verdict(&self) -> String {
-        let all: u64 = self.counts.values().sum();
-        let worst = [Verdict::Error, Verdict::Fail, Verdict::Unknown, Verdict::Pass];
-        let worst = worst.iter().find_map(|verdict| {
+    /// Its worst verdict, with the number of such runs if others differ.
+    fn worst_verdict(&self) -> String {
+        let all = self.runs();
+        let worst = VERDICTS.iter().rev().find_map(|verdict| {
             let count = self.counts.get(verdict.word())?;
             Some((verdict.word(), *count))
         });

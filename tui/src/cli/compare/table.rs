@@ -4,13 +4,15 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::ops::Range;
 
-use orrery_harness::progress::Question;
+use orrery_harness::Verdict;
+use orrery_harness::progress::{Answer, Question};
 use orrery_harness::statistics::ENGINE;
 use orrery_harness::sweep::Column;
 use orrery_scenarios::significant;
 use orrery_sim::registration::Statistic;
+use orrery_sim::text::plural;
 
-use super::Row;
+use super::{Row, VERDICTS};
 use crate::cli::output::{Output, Tone};
 use crate::cli::{CliError, parts, plot};
 
@@ -48,9 +50,9 @@ pub(super) fn tell(
         _ => format!("seeds {}..{}: means of {runs} runs each", seeds.start, seeds.end),
     })?;
     let lines = lines(rows);
-    for block in blocks(rows) {
+    for block in blocks(rows, &lines) {
         output.line("")?;
-        let width = width(block);
+        let width = width(block, &lines);
         let head = aligned(block.iter().map(|row| &row.name), width);
         output.line(output.paint(Tone::Strong, format!("{:LABEL$}{head}", "").trim_end()))?;
         for line in &lines {
@@ -62,7 +64,7 @@ pub(super) fn tell(
     output.line("")?;
     for row in rows.iter().filter(|row| !row.as_expected) {
         let word = output.paint(Tone::Bad, "not as expected");
-        output.line(format!("{word}  {}: {}", row.name, row.verdict()))?;
+        output.line(format!("{word}  {}: {}", row.name, row.worst_verdict()))?;
         for problem in &row.problems {
             output.line(format!("  - {problem}"))?;
         }
@@ -71,7 +73,8 @@ pub(super) fn tell(
                 "  seed {}: {} {}",
                 failure.seed, failure.verdict, failure.found_by
             ))?;
-            output.line(format!("    {command} tui {} --at violation", failure.token))?;
+            let at = if failure.verdict == Verdict::Fail { " --at violation" } else { "" };
+            output.line(format!("    {command} tui {}{at}", failure.token))?;
         }
     }
     for row in rows {
@@ -81,21 +84,24 @@ pub(super) fn tell(
 }
 
 /// Groups of rows that fit beside each other.
-fn blocks(rows: &[Row]) -> Vec<&[Row]> {
-    let columns = ((WIDTH - LABEL) / width(rows)).max(1);
+fn blocks<'r>(rows: &'r [Row], lines: &[Line]) -> Vec<&'r [Row]> {
+    let columns = ((WIDTH - LABEL) / width(rows, lines)).max(1);
     rows.chunks(columns).collect()
 }
 
 /// Columns that each row needs.
-fn width(rows: &[Row]) -> usize {
-    let answers = rows.iter().flat_map(|row| row.answers.keys().filter_map(|it| row.answer(*it)));
-    let texts = rows
-        .iter()
-        .map(|row| row.name.clone())
-        .chain(rows.iter().filter_map(bottleneck))
-        .chain(answers);
+fn width(rows: &[Row], lines: &[Line]) -> usize {
+    let cells = rows.iter().flat_map(|row| lines.iter().filter_map(|line| (line.cell)(row)));
+    let texts = rows.iter().map(|row| row.name.clone()).chain(cells);
     let longest = texts.map(|text| text.chars().count()).max().unwrap_or(0);
     (longest + 2).max(LEAST)
+}
+
+fn nodes(row: &Row) -> String {
+    match row.nodes_at_least {
+        Some(fewest) if fewest < row.nodes => format!("{fewest} to {}", row.nodes),
+        _ => row.nodes.to_string(),
+    }
 }
 
 fn bottleneck(row: &Row) -> Option<String> {
@@ -109,15 +115,18 @@ fn line(label: &str, cell: impl Fn(&Row) -> Option<String> + 'static) -> Line {
 /// The lines of the table: first the common measures, then those of all protocols with elections, then the protocols'
 /// own.
 fn lines(rows: &[Row]) -> Vec<Line> {
-    let mean = |name: &'static str| move |row: &Row| row.mean(name).map(shown);
+    let mean = |name: &'static str| move |row: &Row| mean_of(row, name);
     // Only a run in which a client invoked something has this statistic.
     let has_clients = rows.iter().any(|row| row.mean("given_up").is_some());
-    let mut lines = vec![line("verdict", |row| Some(row.verdict()))];
+    let verdicts = VERDICTS.map(|verdict| (verdict.word(), verdict));
+    let mut lines = tally(rows, "verdict", &verdicts, |row, verdict| {
+        Some(row.counts.get(verdict.word()).copied().unwrap_or(0))
+    });
     let questions: BTreeSet<Question> =
         rows.iter().flat_map(|row| row.answers.keys().copied()).collect();
-    lines.extend(questions.into_iter().map(|it| line(it.label(), move |row| row.answer(it))));
+    lines.extend(questions.into_iter().flat_map(|question| answers(rows, question)));
     lines.extend([
-        line("nodes", |row| Some(row.nodes.to_string())),
+        line("nodes", |row| Some(nodes(row))),
         line("operations completed", move |row| mean("operations")(row).filter(|_| has_clients)),
         line("  per second", move |row| row.operations_per_s.filter(|_| has_clients).map(shown)),
         line("  given up", mean("given_up")),
@@ -139,6 +148,71 @@ fn lines(rows: &[Row]) -> Vec<Line> {
     lines
 }
 
+/// The lines of a question. A run that has violated safety or has stopped early answers no other question.
+fn answers(rows: &[Row], question: Question) -> Vec<Line> {
+    let given = rows.iter().filter_map(|row| row.answers.get(&question)).flat_map(|it| it.keys());
+    let answers: BTreeSet<Answer> = given.copied().chain([Answer::Yes]).collect();
+    let mut outcomes: Vec<_> = answers.into_iter().map(|it| (it.words(), Some(it))).collect();
+    outcomes.push(("no answer", None));
+    tally(rows, question.label(), &outcomes, move |row, answer| {
+        let counts = row.answers.get(&question)?;
+        Some(match answer {
+            Some(answer) => counts.get(&answer).map_or(0, |counted| counted.runs),
+            None => row.runs() - counts.values().map(|counted| counted.runs).sum::<u64>(),
+        })
+    })
+}
+
+/// The lines that count runs by their `outcomes`, of which the first is the best. `count` is `None` for a row without this measure.
+///
+/// If all runs of each row agree, one line has their word. Otherwise all cells count the best outcome, so that they can be compared,
+/// and each other outcome gets a line:
+///
+/// ```text
+/// Converged?    yes 11/30   yes 15/30
+///   not all            18          15
+///   no                  1           0
+/// ```
+fn tally<T: Copy + 'static>(
+    rows: &[Row],
+    label: &str,
+    outcomes: &[(&'static str, T)],
+    count: impl Fn(&Row, T) -> Option<u64> + Copy + 'static,
+) -> Vec<Line> {
+    let is_split = |row: &Row| {
+        let mut counts = outcomes.iter().filter_map(|(_, outcome)| count(row, *outcome));
+        counts.any(|runs| 0 < runs && runs < row.runs())
+    };
+    if !rows.iter().any(is_split) {
+        let outcomes = outcomes.to_vec();
+        return vec![line(label, move |row| {
+            let common = outcomes.iter().find(|(_, outcome)| count(row, *outcome) > Some(0));
+            common.map(|(word, _)| String::from(*word))
+        })];
+    }
+    let (word, best) = outcomes[0];
+    let mut lines =
+        vec![line(label, move |row| Some(format!("{word} {}/{}", count(row, best)?, row.runs())))];
+    for &(word, outcome) in &outcomes[1..] {
+        if rows.iter().any(|row| count(row, outcome) > Some(0)) {
+            let runs = move |row: &Row| count(row, outcome).map(|runs| runs.to_string());
+            lines.push(line(&format!("  {word}"), runs));
+        }
+    }
+    lines
+}
+
+/// The mean of a statistic, with the number of runs that have it if others lack it. For example, only a run in which all sites get
+/// an update has the time until then.
+fn mean_of(row: &Row, name: &str) -> Option<String> {
+    let summary = row.stats.get(name)?;
+    let mean = shown(summary.mean);
+    if summary.n == row.runs() {
+        return Some(mean);
+    }
+    Some(format!("{mean} ({})", plural(summary.n, "run")))
+}
+
 /// The protocols' own statistics, each once.
 fn own(rows: &[Row]) -> Vec<Line> {
     let mut known: Vec<Column> = Vec::new();
@@ -155,7 +229,7 @@ fn own(rows: &[Row]) -> Vec<Line> {
             statistic.name == "blocked" && rows.iter().all(|row| row.protocol == "commit");
         let name = if counts_locks { "waits for a lock" } else { &statistic.name };
         let label = plot::title(name, &statistic.unit);
-        line(&label, move |row| row.mean(&statistic.name).map(shown))
+        line(&label, move |row| mean_of(row, &statistic.name))
     });
     described.collect()
 }

@@ -45,6 +45,12 @@ pub(super) fn report(cli: &Cli, errors: &ScenarioErrors) {
     }
 }
 
+/// The line that proposes a command for these arguments of the program, if there is one.
+pub(super) fn proposal(cli: &Cli, words: &[String]) -> Option<String> {
+    let correction = Correction::of(cli, cli.command().no_binary_name(true), words.to_vec());
+    correction.propose().ok().map(|typed| typed.proposal())
+}
+
 /// The arguments that `words` mean. The first word is a command of `root`, and is left out.
 pub(super) fn arguments(cli: &Cli, root: Command, words: Vec<String>) -> Corrected<String> {
     let typed = Correction::of(cli, root, words).propose()?;
