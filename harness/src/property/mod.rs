@@ -176,6 +176,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         swarm: None,
         interventions: vec![],
         only_interventions: false,
+        runs_until: None,
         liveness: None,
         stop_at: SimTime::ZERO,
         event_budget: build::EVENTS,

@@ -84,8 +84,13 @@ impl PlanFile {
         let seed = (case.seed != scenario.default_seed()).then_some(case.seed);
         let drops_goals =
             case.checks.goals.is_empty() && scenario.is_script() && scenario.has_goals(overrides);
-        let options =
-            Options { seed, overrides: overrides.to_vec(), bugs: bugs.to_vec(), drops_goals };
+        let options = Options {
+            seed,
+            overrides: overrides.to_vec(),
+            bugs: bugs.to_vec(),
+            drops_goals,
+            runs_until: case.runs_until,
+        };
         checked(&case.scenario, &options, case.only_interventions, &case.interventions)
     }
 }

@@ -253,6 +253,7 @@ pub(super) fn until(case: &Case, stop_at: SimTime) -> Case {
     let is_late = |_: u32, item: &PlanItem| time_of(item).is_some_and(|time| stop_at < time);
     let mut shorter = without(case, is_late);
     shorter.stop_at = stop_at;
+    shorter.runs_until = None;
     for item in &mut shorter.plan.items {
         for part in item.action.parts_mut() {
             if let PartMut::Flapping(flapping) = part {

@@ -353,7 +353,8 @@ impl Runner {
         };
         let end = self.world.now().max(swarm.until).saturating_add(time);
         if end < self.case.stop_at {
-            Arc::make_mut(&mut self.case).stop_at = end;
+            let case = Arc::make_mut(&mut self.case);
+            case.stop_at = end.max(case.runs_until.unwrap_or(end));
         }
     }
 

@@ -34,7 +34,7 @@ use std::sync::Arc;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::real::Turn;
 use orrery_sim::registration::{Membership, NoteEntry};
-use orrery_sim::{Conformance, Duration, Panel, Sequence, Violation, World};
+use orrery_sim::{Conformance, Duration, Panel, Sequence, SimTime, Violation, World};
 
 use crate::run::checks::administration::Kinds;
 use crate::run::checks::at_once::{CheckLinearizable, OnlineLinearizability};
@@ -174,7 +174,8 @@ impl Runner {
         attempt: Attempt,
     ) -> Result<Self, CaseError> {
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
-        let Drawn { definition, case, swarm } = drawn::draw(definition, stated, attempt)?;
+        let Drawn { definition, mut case, swarm } = drawn::draw(definition, stated, attempt)?;
+        case.stop_at = case.end();
         let (definition, case) = setup::complete_plan(definition, case)?;
         let allowances =
             if attempt == Attempt::First { Allowances::of(stated, &case) } else { None };
@@ -499,6 +500,17 @@ impl Runner {
     pub fn intervene(&mut self, interventions: &[PlanItem]) -> Result<(), CaseError> {
         let known = self.case.interventions.len();
         interventions.iter().skip(known).try_for_each(|item| self.add_item(item.clone()))
+    }
+
+    /// Lets the run go on until `end`, as if its case had said so from the start.
+    pub(crate) fn run_until(&mut self, end: SimTime) {
+        if self.case.runs_until != Some(end) {
+            // The copy that has run ahead has stopped at the former end.
+            self.stop_deferring();
+            let case = self.case_mut();
+            case.runs_until = Some(end);
+            case.stop_at = case.end();
+        }
     }
 
     /// Runs `case`, and returns the invocations and responses of its clients.

@@ -62,6 +62,8 @@ pub struct Case {
     pub liveness: Option<Liveness>,
     /// The end of the run.
     pub stop_at: SimTime,
+    /// A later end, to which a person has let the run go on. Unlike a later `stop_at`, it changes no random fault and no earlier event.
+    pub runs_until: Option<SimTime>,
     /// The largest number of events. A run that exceeds it has the verdict unknown.
     pub event_budget: u64,
     /// The properties that are checked.
@@ -75,9 +77,21 @@ pub struct Case {
 }
 
 impl Case {
+    /// The later of `stop_at` and `runs_until`.
+    pub fn end(&self) -> SimTime {
+        self.stop_at.max(self.runs_until.unwrap_or(SimTime::ZERO))
+    }
+
     /// The same without random faults that are still to be drawn, and without interventions.
     pub(crate) fn with_plan_only(self) -> Self {
-        Self { swarm: None, interventions: vec![], only_interventions: false, ..self }
+        Self {
+            swarm: None,
+            interventions: vec![],
+            only_interventions: false,
+            stop_at: self.end(),
+            runs_until: None,
+            ..self
+        }
     }
 
     /// Makes its swarm adapt to the nodes' timers, if it has one. A time in the plan, or an end of the clients' work, counts as a

@@ -5,7 +5,9 @@
 //! Copies share long sequences in chunks. Events are described when somebody looks at them, and the view of an
 //! unchanged node is reused.
 
+mod branching;
 mod checkpoints;
+mod labelled;
 mod memory;
 mod routine;
 mod rows;
@@ -21,8 +23,8 @@ use std::sync::Arc;
 use serde_json::Value as Json;
 
 use orrery_sim::groups::Groups;
-use orrery_sim::plan::{Action, Item, Trigger};
-use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
+use orrery_sim::plan::{Action, MessageAddress};
+use orrery_sim::{Node, NodeId, Sequence, SimTime, Value, Vocabulary};
 
 use crate::explore::{self, Exploration, ExploreOptions};
 use crate::run::checks::replay_verdict::ReplayVerdict;
@@ -38,7 +40,7 @@ use crate::run::verdict::report::Report;
 use crate::view::events::fault::Fault;
 use crate::view::events::marks::{Mark, News};
 use crate::view::events::row::Row;
-use crate::view::events::snapshot::WorldView;
+use crate::view::events::snapshot::{NodeView, WorldView};
 use crate::view::figure::{Curve, Figure, Sampler};
 use crate::view::report::standing::Stall;
 use crate::view::session::play::FreePlay;
@@ -160,12 +162,7 @@ impl LiveSession {
         let nearest = kept.checkpoints.before(event);
         let nearest = nearest.ok_or_else(|| SessionError(String::from("there is no way back")))?;
         let mut traveller = Traveller::clone(nearest);
-        // Checkpoints from before a fork do not contain its intervention.
-        let known = traveller.runner.intervene(&self.case.interventions);
-        known.map_err(|error| SessionError(error.to_string()))?;
-        if self.case.checks.goals.is_empty() {
-            traveller.runner.drop_goals();
-        }
+        traveller.adopt(&self.case).map_err(|error| SessionError(error.to_string()))?;
         Ok(traveller)
     }
 
@@ -488,51 +485,24 @@ impl Session for LiveSession {
     }
 
     fn fork(&self, action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
-        let event = self.cursor();
-        let is_here = self.current.event() == event;
-        if is_here && self.current.runner.has_ended() {
-            return Err(SessionError(format!(
-                "the run ended with event {event}: go back to an earlier one to change what follows"
-            )));
+        Ok(Box::new(self.with_action(action)?))
+    }
+
+    fn continued(&self, end: SimTime) -> Option<Box<dyn Session>> {
+        Some(Box::new(self.with_later_end(end)?))
+    }
+
+    fn message(&self, event: u64, address: MessageAddress) -> Option<Value> {
+        let mut traveller = self.nearest(&self.kept.borrow(), event).ok()?;
+        while traveller.event() < event && traveller.step().is_some() {}
+        labelled::message(traveller.runner.world(), address)
+    }
+
+    fn labelled_node(&self, node: NodeId) -> Option<NodeView> {
+        // The cursor can be at a remembered event, where the run itself is not.
+        if self.current.event() != self.cursor() {
+            return None;
         }
-        let failed = |error: CaseError| SessionError(error.to_string());
-        let begin = if self.play.is_some() { Traveller::endless } else { Traveller::first };
-        let mut case = self.case.clone();
-        case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
-        let mut kept = Kept {
-            checkpoints: self.kept.borrow().checkpoints.up_to(event),
-            rows: self.kept.borrow().rows.up_to(event),
-            scout: None,
-        };
-        kept.checkpoints.retain(|moment| moment.knows_only(&case.interventions));
-        if kept.checkpoints.before(0).is_none() {
-            kept.checkpoints = Checkpoints::new(begin(&*self.definition, &case).map_err(failed)?);
-        }
-        let mut first = match kept.checkpoints.before(event) {
-            _ if is_here && self.current.knows_only(&case.interventions) => self.current.clone(),
-            Some(moment) => Traveller::clone(moment),
-            None => begin(&*self.definition, &case).map_err(failed)?,
-        };
-        if self.is_script {
-            case.checks.goals.clear();
-            first.runner.drop_goals();
-        }
-        first.runner.intervene(&case.interventions).map_err(failed)?;
-        while first.event() < event && first.step().is_some() {}
-        let trigger = Trigger::Behind(event);
-        case.interventions.push(Item { name: None, trigger, within: None, action: action.clone() });
-        first.runner.intervene(&case.interventions).map_err(failed)?;
-        let mut trail = self.trail.clone();
-        trail.mark_violation(&self.report, false);
-        trail.truncate(event);
-        let mut fork = Self::from((Arc::clone(&self.definition), case), first, trail, kept);
-        fork.play.clone_from(&self.play);
-        fork.is_script = self.is_script;
-        fork.has_labels = self.has_labels;
-        fork.sampler = self.sampler.clone();
-        fork.sampler.retain(|sampled| sampled <= event);
-        fork.advance(1);
-        fork.seek(event + 1)?;
-        Ok(Box::new(fork))
+        Some(labelled::node(&self.current, self.view().nodes.get(node.index())?))
     }
 }

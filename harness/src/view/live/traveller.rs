@@ -73,6 +73,18 @@ impl Traveller {
         interventions.starts_with(self.runner.interventions())
     }
 
+    /// Takes over what `case` has gained since this copy of the run was made: interventions, a later end, and the loss of its goals.
+    pub(super) fn adopt(&mut self, case: &Case) -> Result<(), CaseError> {
+        self.runner.intervene(&case.interventions)?;
+        if let Some(end) = case.runs_until {
+            self.runner.run_until(end);
+        }
+        if case.checks.goals.is_empty() {
+            self.runner.drop_goals();
+        }
+        Ok(())
+    }
+
     /// Makes the next event and describes it. `None` if the run has ended.
     pub(super) fn step(&mut self) -> Option<Annotations> {
         self.runner.step().then(|| self.describer.look(self.runner.world()))

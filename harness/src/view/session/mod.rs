@@ -13,8 +13,8 @@ use std::rc::Rc;
 use serde_json::Value as Json;
 
 use orrery_sim::groups::Groups;
-use orrery_sim::plan::Action;
-use orrery_sim::{NodeId, Sequence, SimTime, Vocabulary};
+use orrery_sim::plan::{Action, MessageAddress};
+use orrery_sim::{NodeId, Sequence, SimTime, Value, Vocabulary};
 
 use crate::explore::{Exploration, ExploreOptions};
 use crate::run::histories::history::Record;
@@ -27,7 +27,7 @@ use crate::run::verdict::report::Report;
 use crate::view::events::fault::Fault;
 use crate::view::events::marks::{Mark, News};
 use crate::view::events::row::Row;
-use crate::view::events::snapshot::WorldView;
+use crate::view::events::snapshot::{NodeView, WorldView};
 use crate::view::figure::{Curve, Figure};
 use crate::view::report::standing::Stall;
 use crate::view::session::play::FreePlay;
@@ -281,6 +281,25 @@ pub trait Session {
     /// already ended.
     fn fork(&self, _action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
         Err(SessionError(String::from("this run is read-only: rerun its scenario to change it")))
+    }
+
+    /// A new run like a [fork](Self::fork) without an action, which goes on until `end`. `None` if this run lasts as long
+    /// already, if a violation has ended it at the cursor, or if it cannot be changed.
+    #[doc(hidden)]
+    fn continued(&self, _end: SimTime) -> Option<Box<dyn Session>> {
+        None
+    }
+
+    /// The fields of a message that `event` has sent, or that is in the network after it. `None` if only its text is known.
+    #[doc(hidden)]
+    fn message(&self, _event: u64, _address: MessageAddress) -> Option<Value> {
+        None
+    }
+
+    /// A node at the cursor, with the protocol's labels for the records on its disk. `None` if only the [view](Self::view) is known.
+    #[doc(hidden)]
+    fn labelled_node(&self, _node: NodeId) -> Option<NodeView> {
+        None
     }
 }
 

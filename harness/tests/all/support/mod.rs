@@ -271,6 +271,7 @@ pub(crate) fn case(seed: u64) -> Case {
         swarm: None,
         interventions: vec![],
         only_interventions: false,
+        runs_until: None,
         liveness: None,
         stop_at: SimTime::from_nanos(2_000_000_000),
         event_budget: 100_000,

@@ -9,18 +9,20 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
+use orrery_sim::SimTime;
 use orrery_sim::plan::Item;
 
 use crate::document::error::{Place, Problem, Problems, ScenarioErrors, Source};
 use crate::document::tree::{Tree, Value, parse_document};
 use crate::format::key_value::Override;
-use crate::format::read::{Fields, boolean, list, text, whole};
+use crate::format::read::{Fields, boolean, list, text, time, whole};
 use crate::support::text::{plain, read_text};
 
 pub use write::PlanFileError;
 pub(crate) use write::checked;
 
-const KEYS: [&str; 8] = ["format", "scenario", "replaces", "plan", "seed", "set", "bugs", "goals"];
+const KEYS: [&str; 9] =
+    ["format", "scenario", "replaces", "plan", "seed", "set", "bugs", "goals", "runs_until"];
 
 /// A plan in a file of its own.
 #[derive(Clone, Debug)]
@@ -43,6 +45,7 @@ pub(crate) struct Options {
     pub bugs: Vec<String>,
     /// Whether it has `goals = false`.
     pub drops_goals: bool,
+    pub runs_until: Option<SimTime>,
 }
 
 impl Options {
@@ -65,6 +68,7 @@ impl Options {
         }
         options.drops_goals =
             fields.get("goals").and_then(|it| boolean(it, problems)) == Some(false);
+        options.runs_until = fields.get("runs_until").and_then(|tree| time(tree, problems));
         options
     }
 }
@@ -155,6 +159,11 @@ impl PlanFile {
     /// Whether a built-in story leaves out its goals with it. Other plans keep them: they may be counterexamples of a goal.
     pub(crate) const fn drops_goals(&self) -> bool {
         self.options.drops_goals
+    }
+
+    /// The later end to which its run goes on.
+    pub(crate) const fn runs_until(&self) -> Option<SimTime> {
+        self.options.runs_until
     }
 
     /// The path of the file.

@@ -7,7 +7,7 @@ use orrery_sim::plan::Item;
 use crate::document::error::Problems;
 use crate::format::read;
 use crate::format::write::case::item as entries;
-use crate::format::write::quoted;
+use crate::format::write::{quoted, time};
 
 use super::{Options, PlanFile};
 
@@ -41,6 +41,9 @@ pub(crate) fn checked(
     text += &list("bugs", &options.bugs);
     if options.drops_goals {
         text += "goals = false\n";
+    }
+    if let Some(end) = options.runs_until {
+        text += &["runs_until = ", &time(end), "\n"].concat();
     }
     if items.is_empty() {
         text += "plan = []\n";

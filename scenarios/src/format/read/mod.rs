@@ -45,7 +45,7 @@ use names::Named;
 use parts::Parts;
 use settings::{NUMBERS, SETTINGS};
 
-pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
+pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, time, whole};
 pub(crate) use machines::has_slow_syncs;
 pub(crate) use parameters::parameter_variants;
 pub(crate) use play::free_play;
@@ -331,6 +331,7 @@ pub(crate) fn case(
         swarm,
         liveness,
         stop_at: stop_at?,
+        runs_until: plan_file.and_then(PlanFile::runs_until),
         event_budget: budget.unwrap_or(EVENT_BUDGET),
         checks,
         expect,
@@ -416,7 +417,7 @@ fn stop_at(tree: Option<&Tree>, problems: &mut Problems) -> Option<SimTime> {
     if tree.is_none() {
         problems.push(missing("stop_at", "say when the run ends: `stop_at = \"10s\"`"));
     }
-    fields::time(tree?, problems)
+    time(tree?, problems)
 }
 
 /// The items of the scenario's own plan, followed by those of the plan file.

@@ -51,7 +51,7 @@ pub(crate) fn scenario_with(case: &Case, words: &Words<'_>, further: Vec<String>
     }
     lines.push(SCENARIO.line("nodes", case.nodes));
     lines.push(SCENARIO.line("seed", case.seed));
-    lines.push(SCENARIO.line("stop_at", time(case.stop_at)));
+    lines.push(SCENARIO.line("stop_at", time(case.end())));
     if case.event_budget != EVENT_BUDGET {
         lines.push(SCENARIO.line("event_budget", case.event_budget));
     }
