@@ -40,7 +40,6 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
     }
     if matches!(arguments.format, Format::Screen | Format::Screenshot | Format::Animation) {
         super::tui::name_scenario(cli, &mut model);
-        model.follow_narration();
     }
     let mut model = complete(model);
     while arguments.to.is_some_and(|place| !model.has_made(place)) {

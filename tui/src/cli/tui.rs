@@ -150,7 +150,7 @@ fn for_class(model: &mut Model, class: &Class) {
         model.predict();
     }
     if class.projector {
-        model.project();
+        model.hide_details();
     }
 }
 

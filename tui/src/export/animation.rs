@@ -1,4 +1,4 @@
-//! The story view while it plays, as an SVG that repeats without a script.
+//! The screen while it plays, as an SVG that repeats without a script.
 //!
 //! Each element is written once, in a group with all that appear and disappear at the same ticks. A viewer that cannot animate
 //! shows the last screen.
@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use super::screen::painted;
-use super::screenshot::{file, layers};
+use super::screenshot::{Terminal, file, layers};
 use crate::ui::input::action::Action;
 use crate::ui::state::model::Model;
 use crate::ui::state::update::TICK_MILLIS;
@@ -25,11 +25,12 @@ const MAX_SENTENCES: usize = 40;
 /// # Errors
 /// If there are none, or too many.
 pub(crate) fn export(model: &mut Model, range: RangeInclusive<u64>) -> Result<String, String> {
-    model.project();
+    model.hide_details();
     model.act(Action::Resize(SIZE.0, SIZE.1));
     model.go_to_started();
     model.go(model.cursor().max(range.start() - 1));
     let last = last_sentence(model, *range.end())?;
+    let terminal = Terminal::of(model);
     let mut film = Film::default();
     let mut tick = 0;
     model.act(Action::Play);
@@ -38,11 +39,11 @@ pub(crate) fn export(model: &mut Model, range: RangeInclusive<u64>) -> Result<St
         model.act(Action::Tick);
         let has_changed = was_animating != model.is_animating();
         if has_changed || was_animating && tick % TICKS_PER_FRAME == 0 {
-            film.add(tick, layers(&painted(model, SIZE)));
+            film.add(tick, layers(&painted(model, SIZE), terminal));
         }
         tick += 1;
     }
-    Ok(file(SIZE, &film.groups(tick + ENDING).join("\n")))
+    Ok(file(SIZE, terminal, &film.groups(tick + ENDING).join("\n")))
 }
 
 fn last_sentence(model: &Model, end: u64) -> Result<u64, String> {

@@ -1,18 +1,41 @@
-//! The debugger's screen as SVG, in the colours of a dark terminal.
+//! The debugger's screen as SVG, in the colours of its theme.
 
 use ratatui::buffer::{Buffer, Cell, CellWidth as _};
 use ratatui::style::{Color, Modifier};
 
 use super::escaped;
 use super::screen::{SIZE, painted, written};
+use crate::ui::render::theme::ThemeName;
 use crate::ui::state::model::Model;
 
 /// In pixels: the width and height of a cell, and the margin around the screen.
 const COLUMN: u16 = 9;
 const LINE: u16 = 18;
 const MARGIN: u16 = 12;
-const INK: u32 = 0x00e6_edf3;
-const GROUND: u32 = 0x000d_1117;
+
+/// The colours that a terminal gives to the text and the background of a plain cell.
+#[derive(Clone, Copy)]
+pub(super) struct Terminal {
+    ink: u32,
+    ground: u32,
+}
+
+impl Terminal {
+    /// The terminal for which the theme of `model` is made.
+    pub(super) fn of(model: &Model) -> Self {
+        if model.settings.theme == ThemeName::Light {
+            Self { ink: 0x001f_2328, ground: 0x00ff_ffff }
+        } else {
+            Self { ink: 0x00e6_edf3, ground: 0x000d_1117 }
+        }
+    }
+
+    /// The colours of a cell's text and background.
+    fn colours(self, cell: &Cell) -> (u32, u32) {
+        let (ink, ground) = (rgb(cell.fg).unwrap_or(self.ink), rgb(cell.bg).unwrap_or(self.ground));
+        if cell.modifier.contains(Modifier::REVERSED) { (ground, ink) } else { (ink, ground) }
+    }
+}
 
 /// The first 16 colours of a terminal.
 const NAMED: [(Color, u32); 16] = [
@@ -36,39 +59,44 @@ const NAMED: [(Color, u32); 16] = [
 
 /// The screen at the cursor.
 pub(crate) fn export(model: &mut Model) -> String {
-    let [grounds, texts] = layers(&painted(model, SIZE));
-    file(SIZE, &format!("{}\n{}", grounds.join("\n"), texts.join("\n")))
+    let terminal = Terminal::of(model);
+    let [grounds, texts] = layers(&painted(model, SIZE), terminal);
+    file(SIZE, terminal, &format!("{}\n{}", grounds.join("\n"), texts.join("\n")))
 }
 
 /// The elements of a screen: its backgrounds, and the texts above them.
-pub(super) fn layers(buffer: &Buffer) -> [Vec<String>; 2] {
+pub(super) fn layers(buffer: &Buffer, terminal: Terminal) -> [Vec<String>; 2] {
+    let colours = |cell| terminal.colours(cell);
     let (mut grounds, mut texts) = (Vec::new(), Vec::new());
     for line in 0..buffer.area.height {
         let cells: Vec<(u16, &Cell)> = written(buffer, line).collect();
         let y = MARGIN + line * LINE;
         for run in cells.chunk_by(|one, other| colours(one.1).1 == colours(other.1).1) {
             let ((x, width), (_, ground)) = (extent(run), colours(run[0].1));
-            grounds.extend((ground != GROUND).then(|| {
+            grounds.extend((ground != terminal.ground).then(|| {
                 format!(
                     "<rect x='{x}' y='{y}' width='{width}' height='{LINE}' fill='#{ground:06x}'/>"
                 )
             }));
         }
         texts.extend(
-            cells.chunk_by(|one, other| joins(one.1, other.1)).filter_map(|run| text(run, y)),
+            cells
+                .chunk_by(|one, other| joins(one.1, other.1))
+                .filter_map(|run| text(run, y, terminal)),
         );
     }
     [grounds, texts]
 }
 
 /// The file for a screen of this size.
-pub(super) fn file((columns, lines): (u16, u16), elements: &str) -> String {
+pub(super) fn file((columns, lines): (u16, u16), terminal: Terminal, elements: &str) -> String {
+    let ground = terminal.ground;
     let width = columns * COLUMN + 2 * MARGIN;
     let height = lines * LINE + 2 * MARGIN;
     format!(
         "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {width} {height}' width='{width}' height='{height}' xml:space='preserve'>\n\
          <style>text{{font-family:Menlo,'DejaVu Sans Mono',Consolas,monospace;font-size:15px;white-space:pre}}</style>\n\
-         <rect width='100%' height='100%' rx='8' fill='#{GROUND:06x}'/>\n{elements}\n</svg>\n"
+         <rect width='100%' height='100%' rx='8' fill='#{ground:06x}'/>\n{elements}\n</svg>\n"
     )
 }
 
@@ -85,7 +113,7 @@ fn extent(run: &[(u16, &Cell)]) -> (u16, u16) {
 }
 
 /// `None` if the cells are blank.
-fn text(run: &[(u16, &Cell)], top: u16) -> Option<String> {
+fn text(run: &[(u16, &Cell)], top: u16, terminal: Terminal) -> Option<String> {
     let is_written = |(_, cell): &(u16, &Cell)| cell.symbol() != " ";
     let run = &run[run.iter().position(is_written)?..=run.iter().rposition(is_written)?];
     let ((x, width), y, cell) = (extent(run), top + 14, run[0].1);
@@ -97,16 +125,10 @@ fn text(run: &[(u16, &Cell)], top: u16) -> Option<String> {
     ];
     let style = styles.map(|(flag, style)| if cell.modifier.contains(flag) { style } else { "" });
     let text = escaped(&run.iter().map(|(_, cell)| cell.symbol()).collect::<String>());
-    let (ink, style) = (colours(cell).0, style.concat());
+    let (ink, style) = (terminal.colours(cell).0, style.concat());
     Some(format!(
         "<text x='{x}' y='{y}' textLength='{width}' fill='#{ink:06x}'{style}>{text}</text>"
     ))
-}
-
-/// The colours of a cell's text and background.
-fn colours(cell: &Cell) -> (u32, u32) {
-    let (ink, ground) = (rgb(cell.fg).unwrap_or(INK), rgb(cell.bg).unwrap_or(GROUND));
-    if cell.modifier.contains(Modifier::REVERSED) { (ground, ink) } else { (ink, ground) }
 }
 
 /// `None` for the terminal's default. Indices are those of xterm: 16 names, a cube of 216, and 24 greys.

@@ -1,4 +1,4 @@
-//! The debugger in the terminal: a cursor over a run, and panes that show the world at the cursor.
+//! The debugger in the terminal: a cursor over a run, and a screen that shows the world at the cursor.
 
 // `input` turns keys into actions, `state` applies them to the `Model`, and `render` draws the model with its `panes` into
 // a buffer. Only `terminal` uses a terminal, so the rest also works in a test and in a browser.
@@ -257,8 +257,6 @@ fn at_start(mut model: Model, options: &Options) -> Result<Model, UiError> {
         model.go(event);
     } else if model.cursor() == 0 && model.source().is_some() {
         model.go_to_started();
-        // The description says what will happen.
-        model.drawing.is_opening = !model.is_hiding();
     }
     Ok(model)
 }

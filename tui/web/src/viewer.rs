@@ -167,8 +167,11 @@ impl Viewer {
         let branch = model.branches.here().id();
         if self.plan.as_ref().is_none_or(|(known, _)| *known != branch) {
             let case = model.session().case();
-            let changed =
-                case.filter(|case| case.only_interventions || !case.interventions.is_empty());
+            let changed = case.filter(|case| {
+                case.only_interventions
+                    || !case.interventions.is_empty()
+                    || case.runs_until.is_some()
+            });
             let plan = changed.map(|case| plan_of(self.run.as_ref(), case)).transpose()?;
             self.plan = Some((branch, plan));
             self.reach = 0;

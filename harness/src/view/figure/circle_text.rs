@@ -1,4 +1,4 @@
-//! Draws a [`Circle`] in characters.
+//! Draws a ring in characters.
 //!
 //! Characters are coarse, and two nodes that are close on a ring would get the same cell. A *frame* therefore maps positions to cells:
 //! it can stretch the circle sideways, and it can *spread* the nodes towards even spacing. It never changes their order, so a key stays
@@ -90,9 +90,7 @@ impl Circle<'_> {
         let height = layout.height.saturating_sub(usize::from(caption.is_some()));
         let lines =
             wanted.min(height).min(layout.width.saturating_sub(2) / ASPECT.unsigned_abs() as usize);
-        // A ring says something by its positions alone. A graph needs all its edges and names, and a line has room for two names.
-        let is_whole = self.edges.len() <= MAX_EDGES && self.places.len() <= 2 * lines;
-        if lines < MIN_LINES || !(self.is_ring || is_whole) {
+        if lines < MIN_LINES {
             return None;
         }
         let plain = self.truest_frame((lines as u64 - 1).cast_signed() / 2, layout.width)?;
@@ -130,10 +128,8 @@ impl Circle<'_> {
             signs.insert(place, Span::new(place.column, tone, sign));
         };
         let dot = if layout.is_ascii { '.' } else { '·' };
-        if self.is_ring {
-            for position in (0..TURN).step_by(OUTLINE_STEP) {
-                put(frame.place(point(position)), Tone::Faint, dot);
-            }
+        for position in (0..TURN).step_by(OUTLINE_STEP) {
+            put(frame.place(point(position)), Tone::Faint, dot);
         }
         if self.edges.len() > MAX_EDGES {
             return signs;

@@ -262,7 +262,8 @@ impl Figure {
     #[doc(hidden)]
     pub fn emphasized(&self, layout: &Layout<'_>, wanted: &Emphasis) -> Grid {
         let mut grid = self.rows(layout, wanted);
-        if let Some(circle) = circle::Circle::of(self) {
+        // A graph in characters is a cloud of dots. The table lists its edges.
+        if let Some(circle) = circle::Circle::of(self).filter(|circle| circle.is_ring) {
             if let Some(both) = self.with_circle_in_spare_room(&grid, &circle, layout) {
                 grid = both;
             } else if self.nodes.len() >= MIN_NODES_FOR_RING {
@@ -305,16 +306,13 @@ impl Figure {
         Some(grid)
     }
 
-    /// The ring in its share of the width, and the rows in the rest. `None` for a graph, whose edges the table lists anyway.
+    /// The ring in its share of the width, and the rows in the rest. `None` if the ring has no room.
     fn narrow_rows_with_ring(
         &self,
         circle: &circle::Circle<'_>,
         layout: &Layout<'_>,
         wanted: &Emphasis,
     ) -> Option<Grid> {
-        if !circle.is_ring {
-            return None;
-        }
         let has_badges = self.nodes.iter().any(|node| node.sketch.badge.is_some());
         let share = if has_badges { RING_SHARE_WITH_BADGES } else { RING_SHARE };
         let ring_width = layout.width * share / 100;
@@ -337,7 +335,7 @@ impl Figure {
         self.nodes.len() + 2 <= layout.height.min(MAX_CROWD_TABLE_HEIGHT)
     }
 
-    /// The crowd and the table, without ring, graph and chart.
+    /// The crowd and the table, without ring and chart.
     pub fn nodes_grid(&self, layout: &Layout<'_>) -> Grid {
         self.rows(layout, &Emphasis::default())
     }

@@ -121,7 +121,7 @@ pub(in crate::cli) struct Class {
     /// Hide later events, goals and the verdict until the cursor reaches them
     #[arg(long, requires = "what")]
     pub predict: bool,
-    /// Always start in the story view: the figure, and the narration on the lanes of the nodes
+    /// Start without the details, also at the event or the time of --at
     #[arg(long, requires = "what")]
     pub projector: bool,
 }

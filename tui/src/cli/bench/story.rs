@@ -27,7 +27,7 @@ pub(super) fn story(
 ) -> Result<(), CliError> {
     let session = begin(registry, arguments, "")?;
     let mut model = complete(Model::new(session, Settings::default()));
-    model.project();
+    model.hide_details();
     model.allow_animation();
     model.go_to_started();
     frame(&mut model, Action::Resize(SCREEN.width, SCREEN.height));

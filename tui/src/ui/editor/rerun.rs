@@ -60,7 +60,6 @@ impl Model {
             self.branches.replace(session);
         }
         self.turn_to(root);
-        self.follow_narration();
         // Free play may have forgotten its start.
         if self.session().oldest() == 0 {
             self.go_to_started();

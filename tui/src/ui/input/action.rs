@@ -7,14 +7,11 @@ use super::mouse::Mouse;
 use crate::ui::navigation::landmarks::Landmarks;
 use crate::ui::state::shortcuts::Shortcut;
 
-/// A part of the screen.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+/// A pane of the details.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Pane {
-    /// The messages between nodes, with time running downwards.
-    #[default]
-    SpaceTime,
-    /// The state of the nodes at the cursor.
-    Nodes,
+    /// The state, the timers and the disk of the selected node.
+    Node,
     /// The messages in flight and the pending timers.
     Pending,
     /// The event at the cursor, and the state of the selected node.
@@ -23,37 +20,31 @@ pub enum Pane {
     History,
     /// The nodes in a ring, with the links and messages between them.
     Network,
-    /// The protocol's figure, with the narration.
-    Figure,
 }
 
 impl Pane {
-    /// All of them, in the order of their numbers.
-    pub const ALL: [Self; 7] = [
-        Self::SpaceTime,
-        Self::Nodes,
-        Self::Pending,
-        Self::Event,
-        Self::History,
-        Self::Network,
-        Self::Figure,
-    ];
+    /// All of them, in the order of their keys.
+    pub const ALL: [Self; 5] =
+        [Self::Node, Self::Pending, Self::Event, Self::History, Self::Network];
 
-    /// Its place in [`Pane::ALL`].
-    pub const fn index(self) -> usize {
-        self as usize
+    /// The digit that shows it. The digit 1 shows the picture alone.
+    pub(in crate::ui) const fn digit(self) -> usize {
+        self as usize + 2
+    }
+
+    /// The pane that stands so many `steps` to the right. The first one follows the last.
+    pub(in crate::ui) const fn beside(self, steps: usize) -> Self {
+        Self::ALL[(self as usize + steps) % Self::ALL.len()]
     }
 
     /// Its title.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::SpaceTime => "Space-time",
-            Self::Nodes => "Nodes",
+            Self::Node => "Node",
             Self::Pending => "Pending",
             Self::Event => "Event",
             Self::History => "History",
             Self::Network => "Network",
-            Self::Figure => "Figure",
         }
     }
 }
@@ -73,7 +64,7 @@ pub enum Action {
     Forward,
     /// Goes ten events back.
     Backward,
-    /// Goes a page forward, in the events or in the text of the focused pane.
+    /// Scrolls the details by a page. Without them, goes to the next landmark.
     PageDown,
     /// Goes a page back.
     PageUp,
@@ -107,13 +98,15 @@ pub enum Action {
     NodeLeft,
     /// Selects the node to the right.
     NodeRight,
-    /// Focuses this pane.
+    /// Shows the details with this pane.
     Pane(Pane),
-    /// Focuses the next pane.
+    /// Shows the table and the picture without the details.
+    Picture,
+    /// Shows the next pane.
     NextPane,
-    /// Focuses the previous pane.
+    /// Shows the previous pane.
     PreviousPane,
-    /// Maximizes the focused pane, or restores it.
+    /// Gives the whole screen to the details, or else to the diagram, or takes it back.
     Zoom,
     /// Shows or hides the keys.
     Help,
@@ -171,7 +164,7 @@ pub enum Action {
     Other,
     /// Saves the interventions to a plan file.
     Save,
-    /// Shows the token that reproduces the run, and copies it.
+    /// Shows the command that opens this moment, and copies it.
     Copy,
     /// Switches to the next colour theme.
     Theme,
@@ -215,10 +208,10 @@ pub enum Action {
     Resize(u16, u16),
     /// Hides or shows the figure.
     Figure,
-    /// Gives the screen to the figure and its narration, or takes it back.
-    Projector,
-    /// Switches between labels and whole values.
-    Values,
+    /// Shows or hides the details.
+    Details,
+    /// Lets a run go on beyond its end.
+    RunOn,
     /// Opens the list of curves.
     Curves,
     /// Shows the curve with this name.
@@ -227,9 +220,9 @@ pub enum Action {
     NextBar,
     /// Goes to the previous beginning or end of a bar on the timeline.
     PreviousBar,
-    /// In the story view: selects the next message, timer or node.
+    /// Selects the next message, timer or node.
     SelectNext,
-    /// In the story view: selects the previous message, timer or node.
+    /// Selects the previous message, timer or node.
     SelectPrevious,
     /// Shows the selected message, or the state of the selected node.
     Read,
@@ -248,7 +241,7 @@ pub enum Action {
 }
 
 /// The actions without parameters, by name.
-const NAMED: [(&str, Action); 96] = [
+const NAMED: [(&str, Action); 95] = [
     ("next", Action::Next),
     ("previous", Action::Previous),
     ("next-on-node", Action::NextOnNode),
@@ -277,16 +270,15 @@ const NAMED: [(&str, Action); 96] = [
     ("show-all", Action::ShowAll),
     ("node-left", Action::NodeLeft),
     ("node-right", Action::NodeRight),
-    ("pane-space-time", Action::Pane(Pane::SpaceTime)),
-    ("pane-nodes", Action::Pane(Pane::Nodes)),
+    ("picture", Action::Picture),
+    ("pane-nodes", Action::Pane(Pane::Node)),
     ("pane-pending", Action::Pane(Pane::Pending)),
     ("pane-event", Action::Pane(Pane::Event)),
     ("pane-history", Action::Pane(Pane::History)),
     ("pane-network", Action::Pane(Pane::Network)),
-    ("pane-figure", Action::Pane(Pane::Figure)),
     ("figure", Action::Figure),
-    ("projector", Action::Projector),
-    ("values", Action::Values),
+    ("details", Action::Details),
+    ("run-on", Action::RunOn),
     ("curves", Action::Curves),
     ("next-pane", Action::NextPane),
     ("previous-pane", Action::PreviousPane),

@@ -7,4 +7,4 @@ pub mod keys;
 pub mod mouse;
 pub(super) mod phrase;
 pub mod prompt;
-pub(super) mod story_keys;
+pub(super) mod selection_keys;

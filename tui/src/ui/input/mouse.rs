@@ -1,14 +1,13 @@
 //! What the mouse does: it goes to places of the run, chooses nodes, panes and entries of lists, and scrolls.
 
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
-use super::action::{Action, Pane};
+use super::action::Action;
 use crate::ui::menus::choose::in_menu;
-use crate::ui::panes::{menu, scrubber, space_time, story};
-use crate::ui::render::frame;
+use crate::ui::panes::{details, menu, story};
 use crate::ui::render::view;
 use crate::ui::state::model::Model;
-use crate::ui::state::update::{self, Command, update};
+use crate::ui::state::update::{Command, update};
 
 /// How many lines or events one notch of the wheel moves.
 const NOTCH: usize = 3;
@@ -63,48 +62,40 @@ pub fn point(model: &mut Model, mouse: Mouse) -> Option<Command> {
     if is_covered {
         return None;
     }
-    let places = view::arrangement_now(model)?;
-    let at = (mouse.x, mouse.y).into();
-    if places.scrubber.contains(at) && mouse.gesture != Gesture::WheelDown {
-        if mouse.gesture != Gesture::WheelUp {
-            model.play.is_on = false;
-            model.stay();
-            model.go(scrubber::event_at(model, places.scrubber, mouse.x));
+    let body = view::arrangement_now(model)?.body;
+    let position = Position::new(mouse.x, mouse.y);
+    if let Some(step) = mouse.gesture.as_step() {
+        if story::picture_in(model, body).details.contains(position) {
+            model.scroll_details(step == Action::Next, NOTCH);
+            return None;
         }
-        return None;
+        return update(model, step);
     }
-    let (pane, area) = *places.panes.iter().find(|(_, area)| area.contains(at))?;
-    if model.is_projecting() {
-        if let Some(step) = mouse.gesture.as_step() {
-            return update(model, step);
-        }
-        in_story(model, area, mouse);
-        return None;
-    }
-    match (mouse.gesture, mouse.gesture.as_step()) {
-        (Gesture::Press, _) => {
-            let tabs = view::tabs(&places, pane);
-            let tab = frame::tab_at(pane, tabs, area, mouse).unwrap_or(pane);
-            update::focus(model, tab);
-            press(model, pane, area, mouse);
-        }
-        (_, Some(step)) if pane == Pane::SpaceTime => {
-            (0..NOTCH).for_each(|_| drop(update(model, step.clone())));
-        }
-        (_, Some(step)) => update::scroll(model, pane, step == Action::Next, NOTCH),
-        (_, None) => {}
-    }
-    None
-}
-
-/// Goes to a time on the timeline, or selects a message or a node. A click on nothing ends the selection.
-fn in_story(model: &mut Model, area: Rect, mouse: Mouse) {
-    if let Some(time) = story::time_at(model, area, mouse) {
+    if let Some(time) = story::time_at(model, body, position) {
         model.status = None;
         model.jump_to(model.session().last_by(time));
     } else if mouse.gesture == Gesture::Press {
         model.status = None;
-        model.select(story::selection_at(model, area, mouse));
+        click(model, body, position);
+    }
+    None
+}
+
+/// Selects a message or a node, or shows a pane. A click on any other row of the diagram, or on the selected one, goes to its
+/// event. A click on nothing ends the selection.
+fn click(model: &mut Model, body: Rect, position: Position) {
+    let picture = story::picture_in(model, body);
+    if picture.details.contains(position) {
+        if let Some(pane) = details::tab_at(model, picture.details, position) {
+            model.show_pane(pane);
+        }
+        return;
+    }
+    let hit = story::listed_at(model, body, position).or_else(|| picture.selection_at(position));
+    let is_new = hit.is_some() && hit != model.selection() && model.is_offered(hit);
+    match picture.event_at(position) {
+        Some(event) if !is_new => model.step_to(event),
+        _ => model.select(hit),
     }
 }
 
@@ -113,7 +104,7 @@ fn in_list(model: &mut Model, mouse: Mouse) -> Option<Command> {
     if mouse.gesture != Gesture::Press {
         return None;
     }
-    let area = view::menu_area(model, &view::arrangement_now(model)?);
+    let area = view::menu_area(model, view::arrangement_now(model)?);
     let menu = model.menus.last_mut()?;
     match menu::entry_at(menu, area, mouse) {
         menu::Hit::Entry(place) if place == menu.chosen => return in_menu(model, &Action::Accept),
@@ -122,28 +113,4 @@ fn in_list(model: &mut Model, mouse: Mouse) -> Option<Command> {
         menu::Hit::Beside => drop(model.menus.pop()),
     }
     None
-}
-
-fn press(model: &mut Model, pane: Pane, area: Rect, mouse: Mouse) {
-    match pane {
-        Pane::SpaceTime => match space_time::spot(model, area, mouse) {
-            Some(space_time::Spot::Node(node)) => update::choose(model, node),
-            Some(space_time::Spot::Event(event)) => {
-                model.play.is_on = false;
-                model.stay();
-                model.go(event);
-            }
-            None => {}
-        },
-        Pane::Nodes => {
-            let line = view::line_at(model, pane, area, mouse);
-            // The first line is the heading, then comes one for each node.
-            let place = line.and_then(|line| line.checked_sub(1));
-            let nodes = &model.session().view().nodes;
-            if let Some(node) = place.and_then(|place| nodes.get(place)).map(|node| node.id) {
-                update::choose(model, node);
-            }
-        }
-        Pane::Figure | Pane::Network | Pane::Pending | Pane::Event | Pane::History => {}
-    }
 }

@@ -178,19 +178,12 @@ impl LessonApp {
         self.model.point_at(self.lesson.lesson.points(place));
     }
 
-    /// A step is told in the story view, unless it names a pane. The task needs the debugger's single events.
+    /// Shows the details if the step names one of their panes. `figure` and `space-time` name parts that are always shown.
     fn choose_view(&mut self) {
-        // In a browser, the page tells the story, and the terminal is its debugger.
-        let wants_debugger = cfg!(target_family = "wasm");
-        let pane = match self.told() {
-            Some((step, _)) if step.pane.is_some() || !wants_debugger => step.pane.clone(),
-            _ => Some(String::from("figure")),
-        };
-        let Some(pane) = pane else { return self.model.project() };
+        let pane = self.told().and_then(|(step, _)| step.pane.as_ref());
+        let action = pane.and_then(|pane| format!("pane-{pane}").parse().ok());
         self.model.is_zoomed = false;
-        if let Ok(action) = format!("pane-{pane}").parse() {
-            self.model.act(action);
-        }
+        self.model.act(action.unwrap_or(Action::Picture));
     }
 
     /// Makes the run up to `event` and goes there.
@@ -200,7 +193,7 @@ impl LessonApp {
             self.model.make(event - self.model.last());
         }
         let event = event.min(self.model.last());
-        if self.model.is_projecting() && event > self.model.cursor() {
+        if event > self.model.cursor() {
             self.model.tell(event);
         } else {
             self.model.go(event);
@@ -430,8 +423,7 @@ impl App for LessonApp {
                 Some(Action::Type(letter))
             }
             (Context::Lesson, ..)
-                if self.model.is_projecting()
-                    && key != Key::Enter
+                if key != Key::Enter
                     && let Some(action) = self.model.selection_action(key) =>
             {
                 Some(action)

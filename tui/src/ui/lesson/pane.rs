@@ -15,7 +15,7 @@ use crate::ui::render::view::arrangement_now;
 
 /// The smallest width at which the lesson is beside the run.
 const BESIDE: u16 = 118;
-/// The width that the run needs for a diagram with a pane below it, and for all panes.
+/// The width that the run needs at least, and the width that it needs for wires.
 const RUN: (u16, u16) = (80, 110);
 /// The width of the lesson, at most, in either case.
 const WIDEST: (u16, u16) = (46, 60);
@@ -28,8 +28,9 @@ const AIRY: usize = 16;
 pub(super) fn places(area: Rect) -> (Rect, Rect) {
     if BESIDE <= area.width {
         let rest = area.width - RUN.0;
-        let all_panes = area.width.saturating_sub(RUN.1);
-        let width = if 38 <= all_panes { all_panes.min(WIDEST.1) } else { rest.min(WIDEST.0) };
+        let beside_wires = area.width.saturating_sub(RUN.1);
+        let width =
+            if 38 <= beside_wires { beside_wires.min(WIDEST.1) } else { rest.min(WIDEST.0) };
         let run = Rect { width: area.width - width, ..area };
         return (run, Rect { x: run.right(), width, ..area });
     }
@@ -91,11 +92,11 @@ fn draw_footer(
     let theme = theme(app);
     let mut place = edge;
     if let Some(run) = arrangement_now(&app.model)
-        && (run.status.is_some() || message(&app.model, &theme).is_none())
+        && message(&app.model, &theme).is_none()
     {
-        Pen::new(buffer, run.hints, &theme).clear();
-        if run.hints.y == edge.y {
-            place = run.hints;
+        Pen::new(buffer, run.footer, &theme).clear();
+        if run.footer.y == edge.y {
+            place = run.footer;
         }
     }
     let line = hint_line(hints, &theme, usize::from(place.width).saturating_sub(1));
@@ -112,12 +113,11 @@ fn hints(app: &LessonApp, has_more: bool) -> Vec<(String, &'static str)> {
         (_, None, Some(Attempt::Done(_))) => "finish",
         (_, None, _) => "hint",
     };
-    let other_view = if app.model.is_projecting() { ("P", "debugger") } else { ("P", "story") };
     let hints = [
         ("?", "help"),
         ("Enter", enter),
         ("Backspace", "back"),
-        other_view,
+        ("P", "details"),
         ("q", "quit"),
         ("i", "faults"),
         ("j/k", "step"),

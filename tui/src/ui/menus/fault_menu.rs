@@ -46,8 +46,8 @@ impl Model {
                     self.request(request, Some(node)),
                 )
             }));
-            menu.entries.sort_by_key(rank_in_play);
         }
+        menu.entries.sort_by_key(rank);
         menu
     }
 
@@ -170,11 +170,12 @@ fn is_same_verb(one: &Entry, other: &Entry) -> bool {
 }
 
 /// What a lecture needs comes first.
-fn rank_in_play(entry: &Entry) -> u8 {
+fn rank(entry: &Entry) -> u8 {
     match &entry.then {
         Then::Do(action) => match **action {
             Intervention::Crash { .. } => 0,
             Intervention::Request { .. } => 1,
+            _ if action.version().is_some() => 1,
             Intervention::Cut(_) => 2,
             Intervention::Restart(_)
             | Intervention::Resume(_)

@@ -12,7 +12,8 @@ use crate::export::Format;
 use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::{Binding, Context, KEYS};
-use crate::ui::input::story_keys::NAMED_COMMANDS;
+use crate::ui::input::selection_keys::NAMED_COMMANDS;
+use crate::ui::navigation::place::Place;
 
 /// A list to choose from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -127,8 +128,15 @@ impl Menu {
         });
         let index = if has_good_match { entries.len() } else { 0 };
         entries.splice(index..index, named_commands(&wanted));
+        // `start` and `end` are the names of commands too.
+        if let Ok(Place::Event(_) | Place::Time(_) | Place::Violation) = wanted.parse() {
+            let text = format!("{:<10} go to {}", "g", wanted.trim());
+            entries.insert(0, Entry { text, then: Then::Act(Action::GoTo(wanted)) });
+        }
         let title = if typed.is_empty() {
-            String::from("type what you want to do")
+            String::from("type what you want to do, or a time to go to")
+        } else if entries.is_empty() {
+            format!(": {typed}   no command has these words; Esc closes")
         } else {
             format!(": {typed}")
         };

@@ -277,7 +277,7 @@ impl Index {
 }
 
 /// Whether an event is a fault or a repair, and does not only bring about or postpone another event.
-fn is_story_fault(mark: &Mark) -> bool {
+pub(in crate::ui) fn is_story_fault(mark: &Mark) -> bool {
     use ActionKind::{Delay, Deliver, Reseed};
     let MarkKind::Fault(word) = mark.kind else { return false };
     word.traits().is_told && !matches!(word.kind(), Some(Deliver | Delay | Reseed))

@@ -10,13 +10,13 @@ use crate::ui::state::model::Model;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Landmarks {
     /// At all of them.
-    #[default]
     All,
     /// Faults and interventions.
     Faults,
     /// Changes of a node's role.
     Roles,
-    /// The sentences of the story.
+    /// The headlines.
+    #[default]
     Narrated,
     /// Operations that clients invoke or give up.
     Clients,
@@ -27,10 +27,10 @@ pub enum Landmarks {
 impl Landmarks {
     /// All kinds with their words.
     const KINDS: [(Self, &'static str); 6] = [
+        (Self::Narrated, "the headlines, violated rules and the end"),
         (Self::All, "all: faults, new roles, narration, violated rules"),
         (Self::Faults, "faults and other interventions"),
         (Self::Roles, "changes of role"),
-        (Self::Narrated, "the scenario's narration, violated rules and the end"),
         (Self::Clients, "requests, and clients that give up"),
         (Self::Losses, "messages that are lost"),
     ];
@@ -62,17 +62,9 @@ impl Model {
         Some(event)
     }
 
-    /// The story view stops at its sentences, unless the user has chosen one kind.
-    pub(in crate::ui) fn landmarks_in_use(&self) -> Landmarks {
-        match self.landmarks {
-            Landmarks::All if self.is_projecting() || self.follows_report() => Landmarks::Narrated,
-            chosen => chosen,
-        }
-    }
-
     fn landmark_from(&self, here: u64, is_forward: bool) -> Option<u64> {
         let index = self.index();
-        match (self.landmarks_in_use(), is_forward) {
+        match (self.landmarks, is_forward) {
             (Landmarks::All, true) => index.landmark_after(here),
             (Landmarks::All, false) => index.landmark_before(here),
             (Landmarks::Narrated, true) => self.told_within(here + 1..u64::MAX).next(),

@@ -15,7 +15,7 @@ use super::place::Place;
 use crate::ui::panes::story::labels;
 use crate::ui::state::model::Model;
 
-/// What the story view and the web page say at one of their stops.
+/// What the terminal and the web page say at one of their stops.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Sentence {
@@ -42,8 +42,7 @@ impl Model {
 
     /// Whether the story stops at the events of the counterexample, because no script tells this failure.
     pub(in crate::ui) fn follows_counterexample(&self) -> bool {
-        self.is_projecting()
-            && (self.was_found() || !self.is_narrated())
+        (self.was_found() || !self.is_narrated())
             && !self.follows_report()
             && !self.session().counterexample().is_empty()
     }

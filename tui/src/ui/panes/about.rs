@@ -9,29 +9,6 @@ use crate::ui::state::model::Model;
 
 use super::words;
 
-/// Whether the scenario has a description or settings.
-pub(super) fn has_text(model: &Model) -> bool {
-    let is_described = model.source().is_some_and(|it| !it.scenario.about().trim().is_empty());
-    is_described || !model.named_settings().is_empty()
-}
-
-/// Whether the debugger shows them, because the user has done nothing yet.
-pub(in crate::ui) fn is_opening(model: &Model) -> bool {
-    model.drawing.is_opening && has_text(model)
-}
-
-/// The text with which the debugger opens.
-pub(super) fn opening(model: &Model, width: usize) -> Vec<Line> {
-    let theme = &model.theme();
-    let settings = model.named_settings();
-    let named =
-        settings.iter().map(|setting| format!("{} = {}", setting.label, setting.chosen().label));
-    let line =
-        theme.line(Tone::Story, format!("Settings: {}", named.collect::<Vec<_>>().join(", ")));
-    let lines = (!settings.is_empty()).then_some(line).into_iter().chain(description(model));
-    lines.flat_map(|line| line.wrap(width, 0)).collect()
-}
-
 /// The text that `a` opens.
 pub(in crate::ui) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let title = vec![theme.line(Tone::Title, &model.session().header().title)];

@@ -99,7 +99,7 @@ fn draw_figures(branches: [&Branch; 2], theme: &Theme, area: Rect, buffer: &mut 
             ..Layout::default()
         });
         let mut pen = Pen::new(buffer, Rect { x, width, height, ..area }, theme);
-        figure::draw_grid(&grid, (1, 1), &[], theme, &mut pen);
+        figure::draw_grid(&grid, &[], theme, &mut pen);
         used = used.max(grid.height().min(height.into()) as u16);
     }
     Rect { y: area.y + used, height: area.height.saturating_sub(used), ..area }

@@ -20,6 +20,8 @@ use super::{tree, words};
 
 /// The smallest width at which the state is beside the event rather than below it.
 const TWO_COLUMNS: usize = 90;
+/// The columns of the word before a line, such as `because`.
+pub(super) const LABEL_WIDTH: usize = 8;
 /// A change with long values is wrapped into about so many rows.
 const CHANGE_ROWS: usize = 4;
 /// How many effects of an event are named.
@@ -29,18 +31,18 @@ const TRIES_WITHIN: u64 = 8_000;
 
 /// The text of the pane.
 pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    let is_at_start = model.drawing.is_opening || model.cursor() == 0 && !model.is_hiding();
-    if is_at_start && super::about::has_text(model) {
-        return super::about::opening(model, width);
-    }
+    let node = model.selected_node().filter(|node| node.is_up);
+    let state = |width| {
+        node.map_or_else(Vec::new, |it| state(model, it, &model.shown_state(it), theme, width))
+    };
     if width < TWO_COLUMNS {
         let mut lines = happening(model, theme, width);
-        lines.extend(state(model, model.selected, theme, width));
+        lines.extend(state(width));
         return lines;
     }
     let left_width = width / 2 - 1;
     let left = happening(model, theme, left_width);
-    let right = state(model, model.selected, theme, width - left_width - 3);
+    let right = state(width - left_width - 3);
     let bar = format!(" {} ", theme.signs.lane);
     (0..left.len().max(right.len()))
         .map(|y| {
@@ -56,7 +58,8 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let row = &*row;
     let headline = headline(model, row, theme);
     lines.push(theme.line(Tone::Title, format!("#{} {headline}", row.number)));
-    let stories = row.narration.iter().filter(|_| !super::figure::tells_all(model, theme));
+    // Otherwise the narration is the headline of the screen.
+    let stories = row.narration.iter().filter(|_| model.follows_report());
     lines.extend(
         stories.map(|story| theme.line(Tone::Story, format!("{} {story}", theme.signs.story))),
     );
@@ -90,14 +93,14 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         lines.push(labelled(theme, if place == 0 { "did" } else { "" }, effect));
     }
     lines.extend(consequences(model, row));
-    lines.into_iter().flat_map(|line| line.wrap(width, 8)).collect()
+    lines.into_iter().flat_map(|line| line.wrap(width, LABEL_WIDTH)).collect()
 }
 
 fn beginning(model: &Model, width: usize) -> Vec<Line> {
     let theme = &model.theme();
     let header = model.session().header();
     let moving = format!(
-        "{} goes to the first event, {} to the next landmark.",
+        "{} goes to the first event, {} to the next headline.",
         key_of(&Action::Next),
         key_of(&Action::NextLandmark)
     );
@@ -120,8 +123,8 @@ fn beginning(model: &Model, width: usize) -> Vec<Line> {
     words.flat_map(|(tone, text)| theme.line(tone, text).wrap(width, 0)).collect()
 }
 
-fn labelled(theme: &Theme, label: &str, text: &str) -> Line {
-    theme.line(Tone::Faint, format!("{label:<8}")).then(Tone::Plain, text)
+pub(super) fn labelled(theme: &Theme, label: &str, text: &str) -> Line {
+    theme.line(Tone::Faint, format!("{label:<LABEL_WIDTH$}")).then(Tone::Plain, text)
 }
 
 /// What happened, as a sentence.
@@ -236,7 +239,7 @@ fn changed(model: &Model, theme: &Theme, row: &Row, width: usize) -> Vec<Line> {
     if changes.is_empty() {
         let text = match (before.is_up, now.is_up) {
             (true, true) if before.state != now.state => {
-                format!("only bookkeeping changed in {}: v shows it", now.id)
+                format!("only bookkeeping changed in {}: pane 2 shows it", now.id)
             }
             (true, true) => format!("nothing changed in the state of {}", now.id),
             (true, false) => format!("{} lost its memory and its timers", now.id),
@@ -264,28 +267,19 @@ fn consequences(model: &Model, row: &Row) -> Option<Line> {
     })
 }
 
-/// The state of the selected node.
-pub(super) fn state(model: &Model, id: NodeId, theme: &Theme, width: usize) -> Vec<Line> {
-    let Some(node) = model.session().view().nodes.iter().find(|node| node.id == id) else {
-        return vec![theme.line(Tone::Faint, "no node is known at this event")];
-    };
-    let mut lines = vec![state_heading(model, node)];
-    if !node.is_up {
-        let words = if super::nodes::has_started(model, node) {
-            "down: its memory is gone, its disk is kept (pane 2 shows it)"
-        } else {
-            "none yet: it has not started"
-        };
-        lines.extend(theme.line(Tone::Faint, words).wrap(width, 0));
-        return lines;
-    }
-    let before =
-        model.before(node.id).filter(|before| before.is_up).map(|it| model.shown_state(it));
-    let state = model.shown_state(node);
+/// The `fields` of a running node, in which the changes of the last event are marked.
+pub(super) fn state(
+    model: &Model,
+    node: &NodeView,
+    fields: &Value,
+    theme: &Theme,
+    width: usize,
+) -> Vec<Line> {
+    let before = model.before(node.id).filter(|before| before.is_up).map(|before| &before.state);
     let notation = model.session().notation();
-    let numbers = &numbers(model, node.id, &state, before.as_ref());
-    let format = tree::Format { notation, numbers, width, theme };
-    lines.extend(tree::lines_in(format, &state, before.as_ref()));
+    let numbers = &numbers(model, node.id, fields, before);
+    let mut lines = vec![state_heading(model, node)];
+    lines.extend(tree::lines_in(tree::Format { notation, numbers, width, theme }, fields, before));
     lines
 }
 

@@ -6,21 +6,19 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use crate::ui::editor::COMMAND;
-use crate::ui::input::action::Pane;
 use crate::ui::input::prompt::{Prompt, Question, Remark};
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
-use crate::ui::render::view;
 use crate::ui::state::model::{Model, SPEEDS, Weight};
 use crate::ui::state::shortcuts::Shortcut;
 
 use super::story::footer;
 use super::{verdict, words};
 
-/// The debugger gives up its outlook rather than cut the title to fewer cells than this.
+/// The line gives up its outlook rather than cut the title to fewer cells than this.
 const MIN_TITLE_WIDTH: usize = 16;
 
-/// How much the debugger's first line says about the cursor.
+/// How much the first line says about the cursor.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Wording {
     Full,
@@ -28,13 +26,13 @@ enum Wording {
     Shortest,
 }
 
-/// Draws the first line. Both views have the same title on the left, and the same verdict on the right.
+/// Draws the first line. With the details, it also has the event at the cursor and the end of the run.
 pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let width = usize::from(area.width);
-    let right = if model.is_projecting() {
-        flight_words(model, theme).and(verdict::at_cursor(model, theme))
+    let right = if model.has_details {
+        detailed_words(model, theme, width)
     } else {
-        debugger_words(model, theme, width)
+        flight_words(model, theme).and(verdict::at_cursor(model, theme))
     };
     let room = width.saturating_sub(right.width() + 1);
     let line = title(model, theme, room.saturating_sub(2)).pad_to(room).and(right);
@@ -90,7 +88,7 @@ fn flight_words(model: &Model, theme: &Theme) -> Line {
 }
 
 /// The position of the cursor, the verdict and the outlook, in the fullest words that leave the title whole.
-fn debugger_words(model: &Model, theme: &Theme, width: usize) -> Line {
+fn detailed_words(model: &Model, theme: &Theme, width: usize) -> Line {
     let verdict = verdict::at_cursor(model, theme);
     let mut judgement = verdict.clone();
     if let Some(outlook) = verdict::outlook(model, theme) {
@@ -145,25 +143,12 @@ fn play_words(model: &Model, theme: &Theme, wording: Wording) -> String {
     }
 }
 
-/// Draws the last line or the last two: the message and the keys. If there is only one line, a message replaces the
-/// keys.
-pub(crate) fn draw_foot(
-    model: &Model,
-    theme: &Theme,
-    status: Option<Rect>,
-    hints: Rect,
-    buffer: &mut Buffer,
-) {
-    let message = message(model, theme);
-    if let Some(area) = status {
-        draw_message(model, message.unwrap_or_default(), theme, area, buffer);
-        draw_hints(model, theme, hints, buffer);
-    } else if let Some(message) =
-        message.filter(|_| model.help.is_none() || model.is_in_about() && model.status.is_some())
-    {
-        draw_message(model, message, theme, hints, buffer);
-    } else {
-        draw_hints(model, theme, hints, buffer);
+/// Draws the last line: the keys, or a message in their place.
+pub(crate) fn draw_foot(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+    let has_room = model.help.is_none() || model.is_in_about() && model.status.is_some();
+    match message(model, theme) {
+        Some(message) if has_room => draw_message(model, message, theme, area, buffer),
+        _ => draw_hints(model, theme, area, buffer),
     }
 }
 
@@ -179,7 +164,7 @@ fn draw_message(model: &Model, message: Line, theme: &Theme, area: Rect, buffer:
     draw_lines(&mut pen, &lines, 0);
 }
 
-/// The current message: the open prompt, otherwise a response, otherwise the narration of this event.
+/// The current message: the open prompt, or else the response to the last key.
 pub(in crate::ui) fn message(model: &Model, theme: &Theme) -> Option<Line> {
     if model.editor.is_some() {
         return None;
@@ -187,19 +172,12 @@ pub(in crate::ui) fn message(model: &Model, theme: &Theme) -> Option<Line> {
     if let Some(prompt) = &model.prompt {
         return Some(prompt_line(model, prompt, theme));
     }
-    if let Some(status) = &model.status {
-        let tone = match status.weight {
-            Weight::Info => Tone::Plain,
-            Weight::Problem => Tone::Bad,
-        };
-        return Some(theme.line(tone, format!(" {}", status.text)));
-    }
-    // The figure has the narration below it.
-    let has_figure =
-        view::arrangement_now(model).is_some_and(|all| all.place(Pane::Figure).is_some());
-    let here = model.here().filter(|_| !has_figure);
-    let story = here.as_ref().and_then(|row| row.narration.first());
-    story.map(|story| theme.line(Tone::Story, format!(" {} {story}", theme.signs.story)))
+    let status = model.status.as_ref()?;
+    let tone = match status.weight {
+        Weight::Info => Tone::Plain,
+        Weight::Problem => Tone::Bad,
+    };
+    Some(theme.line(tone, format!(" {}", status.text)))
 }
 
 fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
@@ -249,7 +227,7 @@ fn found(model: &Model) -> String {
 }
 
 fn draw_hints(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
-    let line = if model.is_in_story() {
+    let line = if model.is_in_run() {
         footer::line(model, theme, area.width.into())
     } else {
         hint_line(model.hints(), theme, area.width.into())

@@ -1,4 +1,4 @@
-//! The colour of a message, which the story view and the debugger's diagram share.
+//! The colour of a message, which the diagram and the wires share.
 
 use orrery_harness::internal::Fate;
 use orrery_harness::session::{Row, RowKind};
@@ -26,7 +26,7 @@ pub(super) fn of_arrival(model: &Model, row: &Row) -> Option<Tone> {
     Some(of(fate, meaning(model, row).unwrap_or(Meaning::Request)))
 }
 
-/// What the message of an arrival means. Only the walkthrough knows, and the story view makes that.
+/// What the message of an arrival means. Only the walkthrough knows that.
 fn meaning(model: &Model, arrival: &Row) -> Option<Meaning> {
     let RowKind::Arrive { message, .. } = arrival.kind else { return None };
     let walkthrough = model.walkthrough()?;

@@ -2,6 +2,7 @@
 
 pub(super) mod about;
 pub(super) mod cluster;
+pub(super) mod details;
 pub mod difference;
 pub mod event;
 pub mod explanation;
@@ -9,15 +10,12 @@ pub mod figure;
 pub mod header;
 pub mod help;
 pub mod history;
-pub mod lanes;
 pub mod menu;
+mod message;
 mod message_tone;
 pub mod network;
-pub mod nodes;
+mod node;
 pub mod pending;
-pub(super) mod reading;
-pub(crate) mod scrubber;
-pub(crate) mod space_time;
 pub(crate) mod story;
 pub mod tree;
 mod verdict;

@@ -1,7 +1,7 @@
-//! The verdict in the first line, which the story view and the debugger share.
+//! The verdict in the first line.
 //!
-//! It is about the run up to the cursor, so it gives nothing away. The debugger, which shows the
-//! whole run, adds an *outlook*: how the run ends, or why that is not known yet.
+//! It is about the run up to the cursor, so it gives nothing away. With the details, the line
+//! adds an *outlook*: how the run ends, or why that is not known yet.
 
 use orrery_harness::properties::{PropertyResult, PropertyStatus};
 use orrery_harness::standing::Standing;

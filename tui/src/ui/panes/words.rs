@@ -210,14 +210,6 @@ pub(crate) fn ending(session: &dyn Session, theme: &Theme) -> (&'static str, Ton
 /// The sign for a lack of progress.
 const STALLED: &str = "~";
 
-/// The sign of the event at which the run fails.
-pub(super) fn failure(model: &Model) -> (&'static str, Tone) {
-    match &model.session().report().violation {
-        Some(failure) if failure.is_goal() => (STALLED, Tone::Fault),
-        _ => ("!", Tone::Violation),
-    }
-}
-
 /// The row of an event in the diagram. The last event is not to blame for a missed goal.
 pub(super) fn shown_row(model: &Model, event: u64) -> Option<Rc<Row>> {
     let row = model.row(event)?;

@@ -1,4 +1,4 @@
-//! The frames around panes: title or tabs above, the position in a long text below.
+//! The frames around panes: the title above, the position in a long text below.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -6,8 +6,6 @@ use ratatui::widgets::{Block, Borders, Widget as _};
 
 use super::text::{Line, Pen};
 use super::theme::{Theme, Tone};
-use crate::ui::input::action::Pane;
-use crate::ui::input::mouse::Mouse;
 
 /// What a frame says.
 #[derive(Clone, Debug, Default)]
@@ -42,41 +40,9 @@ pub fn draw(caption: &Caption, theme: &Theme, area: Rect, buffer: &mut Buffer) -
     inner
 }
 
-/// The title of a pane, or the titles of all the panes that share one place, as far as they fit.
-pub fn title(pane: Pane, shared: &[Pane], is_focused: bool, width: usize) -> Line {
-    let title_tone = if is_focused { Tone::Focus } else { Tone::Title };
-    if shared.is_empty() {
-        return Line::of(title_tone, format!("{} {} ", pane.index() + 1, pane.title()));
-    }
-    let mut line = Line::default();
-    for &other in shared {
-        let text = format!("{} {}", other.index() + 1, other.title());
-        if other == pane {
-            line.add(title_tone, format!("[{text}] "));
-        } else {
-            line.add(Tone::Faint, format!("{text} "));
-        }
-    }
-    if line.width() <= width {
-        return line;
-    }
-    let own_name = format!("{} {} ", pane.index() + 1, pane.title());
-    Line::of(title_tone, own_name).then(Tone::Faint, "(Tab: the others) ")
-}
-
-/// The pane whose tab is below the mouse, if several share `area`.
-pub(crate) fn tab_at(pane: Pane, shared: &[Pane], area: Rect, mouse: Mouse) -> Option<Pane> {
-    let width = usize::from(area.width.saturating_sub(2));
-    let x = usize::from(mouse.x).checked_sub(usize::from(area.x) + 1)?;
-    if mouse.y != area.y || title(pane, shared, false, width).width() < x {
-        return None;
-    }
-    let mut end = 0;
-    shared.iter().copied().find(|other| {
-        // As `title` writes them: a number, a blank, the title and what parts it from the next.
-        end += other.title().len() + if *other == pane { 5 } else { 3 };
-        x < end
-    })
+/// The width and the height within the frame of `area`.
+pub(in crate::ui) fn inner_size(area: Rect) -> (usize, usize) {
+    (usize::from(area.width.saturating_sub(2)), usize::from(area.height.saturating_sub(2)))
 }
 
 /// The position in a text of `total` lines of which `height` are seen from `offset` on; empty if all are.

@@ -8,6 +8,7 @@ use ratatui::symbols::border;
 pub struct Signs {
     pub local: &'static str,
     pub arrived: &'static str,
+    pub refusal: &'static str,
     pub star: &'static str,
     pub new_role: &'static str,
     pub client: &'static str,
@@ -53,6 +54,7 @@ pub struct Signs {
 pub(crate) const UNICODE: Signs = Signs {
     local: "●",
     arrived: "◉",
+    refusal: "○",
     star: "★",
     new_role: "☆",
     client: "◇",
@@ -98,6 +100,7 @@ pub(crate) const UNICODE: Signs = Signs {
 pub const ASCII: Signs = Signs {
     local: "o",
     arrived: "O",
+    refusal: "N",
     star: "*",
     new_role: "%",
     client: "<",

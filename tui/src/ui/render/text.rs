@@ -93,6 +93,11 @@ impl Line {
         line
     }
 
+    /// The text without its tones.
+    pub(in crate::ui) fn text(&self) -> String {
+        self.pieces.iter().map(|(_, piece)| piece.as_str()).collect()
+    }
+
     /// How many cells it takes.
     pub fn width(&self) -> usize {
         self.pieces.iter().map(|(_, text)| text.width()).sum()

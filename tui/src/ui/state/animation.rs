@@ -106,7 +106,7 @@ impl Model {
         motion.map_or_else(|| self.session().safety(), |motion| motion.safety.clone())
     }
 
-    /// Goes forward to `target` in the story view, and draws its causes on the way.
+    /// Goes forward to `target`, and draws its causes on the way.
     pub(in crate::ui) fn tell(&mut self, target: u64) {
         let origin = self.moment();
         if !self.animation.is_enabled && !self.play.is_on {
@@ -232,9 +232,10 @@ impl Model {
         }
     }
 
-    /// Plays the story for one tick. Returns false if single events must play: no sentence follows, or there are breakpoints.
+    /// Plays the story for one tick. Returns false if single events must play: the user steps through them, no sentence
+    /// follows, or there are breakpoints.
     pub(super) fn play_story(&mut self) -> bool {
-        if !self.is_projecting() || self.watches.stops.iter().any(|stop| stop.is_on) {
+        if self.drawing.is_stepping || self.watches.stops.iter().any(|stop| stop.is_on) {
             return false;
         }
         if self.animation.pause > 0 {

@@ -248,15 +248,10 @@ impl Model {
         let fork = self.session().fork(action).map_err(|error| error.to_string())?;
         self.reseeds += u64::from(matches!(action, Intervention::Reseed(_)));
         let name = self.request_name(action).unwrap_or_else(|| fork_name(fork.case()));
-        self.open_fork(name.clone(), fork);
+        self.open_fork(name.clone(), self.with_time_for_consequences(fork));
+        // Otherwise the headline tells the change, and a message would cover the footer with its `u undo`.
         if self.session().had_no_effect() {
             self.problem(format!("`{name}` has no effect here: u undoes it"));
-        } else if self.is_projecting() {
-            // The headline tells the change, and a message would cover the footer with its `u undo`.
-        } else if self.is_free_play() {
-            self.say("] shows what follows, Space plays it, u undoes the change");
-        } else {
-            self.say("another run now: u goes back, T shows all runs, w saves it to a file");
         }
         Ok(())
     }
@@ -350,9 +345,12 @@ impl Model {
         self.go(here);
     }
 
-    /// The case that a plan file must reproduce. `None` if the run has no interventions.
+    /// The case that a plan file must reproduce. `None` if the user has not changed the run.
     pub(crate) fn changed_case(&self) -> Option<Case> {
-        let case = self.session().case().filter(|case| !case.interventions.is_empty())?;
+        let case = self.session().case()?;
+        if case.interventions.is_empty() && case.runs_until.is_none() {
+            return None;
+        }
         Some(match self.source() {
             Some(source) if self.is_free_play() => source.with_end(case),
             _ => case.clone(),

@@ -21,13 +21,26 @@ impl Model {
     /// Applies a verb of [`Verb::of`] to the selection. If nothing fitting is selected, asks the user to choose.
     pub(super) fn apply_verb(&mut self, verb: Verb) {
         let selected = self.selected_offer().filter(|offer| offer.verbs().contains(&verb));
-        let Some(offer) = selected else { return self.ask_for_object(verb) };
+        let Some(offer) = selected else {
+            self.ask_for_object(verb);
+            // Reading changes nothing, so it needs no second key.
+            if verb == Verb::Read {
+                self.read_selection();
+            }
+            return;
+        };
+        if verb == Verb::Read {
+            return if self.reading.is_some() {
+                self.reading = None
+            } else {
+                self.read_selection()
+            };
+        }
         if let Some(objection) = self.objection(verb, &offer) {
             return self.say(objection);
         }
         let selection = offer.selection();
         match (offer, verb) {
-            (Offer::Message(message), Verb::Read) => self.read_message(&message),
             (Offer::Message(message), Verb::Lose) => {
                 self.change_message(&message, &Intervention::Drop(message.address));
             }
@@ -35,7 +48,6 @@ impl Model {
                 let delay = Intervention::Delay { message: message.address, by: LATER };
                 self.change_message(&message, &delay);
             }
-            (Offer::Node(node), Verb::Read) => self.read_node(node.id),
             (Offer::Node(node), _) => {
                 let cut = Intervention::Cut(Cut::Isolate(Target::Node(node.id)));
                 self.intervene(&cut);
@@ -49,12 +61,13 @@ impl Model {
         }
     }
 
-    /// Selects something for `verb` in the story view: the message that has just arrived, or else the first fitting offer.
+    /// Selects something for `verb`: the message that has just arrived, the node of the event, or else the first fitting offer.
     fn ask_for_object(&mut self, verb: Verb) {
-        self.project_at_once();
-        let arrived = match self.here().as_deref().map(|row| &row.kind) {
-            Some(RowKind::Arrive { message, .. }) => Some(Selection::Message(*message)),
-            _ => None,
+        let of_event = match self.here().as_deref().map(|row| &row.kind) {
+            Some(RowKind::Arrive { message, .. }) if !self.is_pinned => {
+                Selection::Message(*message)
+            }
+            _ => Selection::Node(self.target()),
         };
         let mut fitting = vec![];
         for offer in self.offers() {
@@ -62,8 +75,10 @@ impl Model {
                 fitting.push(offer.selection());
             }
         }
-        let just_arrived = arrived.filter(|message| fitting.contains(message));
-        match just_arrived.or(fitting.first().copied()) {
+        match Some(of_event)
+            .filter(|selection| fitting.contains(selection))
+            .or(fitting.first().copied())
+        {
             Some(selection) => self.select(Some(selection)),
             None => self.say(format!("the picture has nothing to {}: Enter goes on", verb.word())),
         }

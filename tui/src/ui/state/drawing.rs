@@ -1,17 +1,19 @@
-//! What the debugger draws: the figure, labels or whole values, and one of the curves.
+//! What the debugger draws: the figure, the details, and one of the curves.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use orrery_harness::figure::{Chart, Curve, Figure};
 use orrery_harness::session::NodeView;
-use orrery_sim::{NodeId, SimTime, Value};
+use orrery_sim::{SimTime, Value};
 
 use super::model::Model;
 use super::selection::Selection;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::menus::menu::{Entry, Menu, Then};
 use crate::ui::navigation::exchange::Exchange;
+use crate::ui::panes::{details, story};
+use crate::ui::render::view;
 
 /// What an exchange depends on: its event, its unit, whether it has labels, and the event of the violation.
 type ExchangeKey = (u64, Option<usize>, bool, Option<u64>);
@@ -21,17 +23,17 @@ type ExchangeKey = (u64, Option<usize>, bool, Option<u64>);
 #[expect(clippy::struct_excessive_bools, reason = "each is a switch of its own")]
 pub(in crate::ui) struct Drawing {
     pub(in crate::ui) is_hidden: bool,
-    /// Whether the scenario's description is shown, because the user has done nothing yet.
-    pub(in crate::ui) is_opening: bool,
+    /// Whether the cursor has come to its event by a single step, and not by a jump.
+    pub(in crate::ui) is_stepping: bool,
     /// Whether the diagram shows all routine events, and lanes for any number of nodes.
     pub(in crate::ui) is_unfolded: bool,
     /// The figure before the event at the cursor.
     pub(in crate::ui) before: Option<Figure>,
-    /// The event of that figure. In the story view, it may be the previous sentence.
+    /// The event of that figure. It may be that of the previous headline.
     pub(in crate::ui) since: u64,
     /// The event at which the run opens, when its nodes have started.
     pub(in crate::ui) start: u64,
-    /// What the user has selected in the story view. A move of the cursor ends the selection.
+    /// What the user has selected. A move of the cursor ends the selection.
     pub(in crate::ui) selection: Option<Selection>,
     /// The messages of this run that were shown last.
     pub(in crate::ui) exchange: RefCell<Option<(ExchangeKey, Rc<Exchange>)>>,
@@ -46,14 +48,37 @@ pub(in crate::ui) struct Drawing {
 }
 
 impl Model {
-    /// Opens the story view, which gives the screen to the figure and its narration.
-    pub fn project(&mut self) {
-        (self.focus, self.is_zoomed, self.drawing.is_hidden) = (Pane::Figure, true, false);
+    /// Whether the details are on the screen. Reading a message or a node shows them for a moment.
+    pub(in crate::ui) const fn shows_details(&self) -> bool {
+        self.has_details || self.reading.is_some()
     }
 
-    /// Whether the figure has the whole screen.
-    pub fn is_projecting(&self) -> bool {
-        self.focus == Pane::Figure && self.is_zoomed
+    /// Shows the table and the picture alone.
+    pub fn hide_details(&mut self) {
+        self.has_details = false;
+        self.reading = None;
+        self.is_zoomed = false;
+    }
+
+    pub(in crate::ui) fn show_pane(&mut self, pane: Pane) {
+        self.has_details = true;
+        self.pane = pane;
+        self.reading = None;
+        self.scroll = 0;
+    }
+
+    /// Scrolls the details by so many lines, but by less than a page, and no further than their text goes.
+    pub(in crate::ui) fn scroll_details(&mut self, is_down: bool, lines: usize) {
+        let Some(places) = view::arrangement_now(self) else { return };
+        let (seen, all) = details::extent(self, story::picture_in(self, places.body).details);
+        let lines = lines.min(seen.saturating_sub(1).max(1));
+        let most = all.saturating_sub(seen);
+        let before = self.scroll.min(most);
+        self.scroll =
+            if is_down { (before + lines).min(most) } else { before.saturating_sub(lines) };
+        if self.scroll == before {
+            self.say("the details have no further lines there: P hides them");
+        }
     }
 
     /// Highlights parts of the figure. Each is a node (`n1`), a heading (`log`), or both (`n1 log`).
@@ -61,32 +86,19 @@ impl Model {
         self.drawing.pointed = parts;
     }
 
-    pub(in crate::ui) fn toggle_figure(&mut self) {
-        self.drawing.is_hidden = !self.drawing.is_hidden;
-        if self.focus == Pane::Figure {
-            (self.focus, self.is_zoomed) = (Pane::SpaceTime, false);
-        }
-    }
-
-    /// Shows the hidden lanes. If there are none, unfolds or folds the diagram.
+    /// Shows the hidden lanes. If there are none, opens or closes the headline that counts, or else unfolds or folds the diagram.
     pub(in crate::ui) fn show_all(&mut self) {
-        if std::mem::take(&mut self.hidden).is_empty() {
-            self.drawing.is_unfolded = !self.drawing.is_unfolded;
-            self.say(if self.drawing.is_unfolded {
-                "all lanes and events are shown: X folds them"
-            } else {
-                "routine events are folded: X shows them"
-            });
+        if !std::mem::take(&mut self.hidden).is_empty() {
+            return;
         }
-    }
-
-    pub(in crate::ui) fn toggle_values(&mut self) {
-        let has_labels = !self.branches.has_labels();
-        self.branches.use_labels(has_labels);
-        self.say(if has_labels {
-            "labels: v shows whole values"
+        if !self.drawing.is_unfolded && self.toggle_fold() {
+            return;
+        }
+        self.drawing.is_unfolded = !self.drawing.is_unfolded;
+        self.say(if self.drawing.is_unfolded {
+            "all lanes and events are shown: X folds them"
         } else {
-            "whole values: v shows labels"
+            "routine events are folded: X shows them"
         });
     }
 
@@ -128,7 +140,7 @@ impl Model {
         if entries.is_empty() {
             return self.problem("this run cannot be reproduced, so it has no curves");
         }
-        self.menus = vec![Menu::new("the curve beside the time line", entries)];
+        self.menus = vec![Menu::new("the curve above the timeline", entries)];
     }
 
     /// The last narrated event up to the cursor, and its narration.
@@ -137,20 +149,15 @@ impl Model {
         Some((event, self.sentence(event)?))
     }
 
-    /// The state of a node as the panes show it. Its bookkeeping comes only with whole values.
+    /// The state of a node without its bookkeeping, which only the pane of that node shows.
     pub(in crate::ui) fn shown_state(&self, node: &NodeView) -> Value {
         let mut state = node.state.clone();
-        if let Value::Struct(_, fields) = &mut state {
-            let internal = self.internal_fields(node.id);
-            fields.retain(|(name, _)| !internal.contains(name));
+        if let Value::Struct(_, fields) = &mut state
+            && let Some(drawn) = self.session().figure().nodes.get(node.id.index())
+        {
+            fields.retain(|(name, _)| !drawn.sketch.internal_fields.contains(name));
         }
         state
-    }
-
-    pub(in crate::ui) fn internal_fields(&self, node: NodeId) -> &'static [&'static str] {
-        let figure = self.session().figure();
-        let drawn = if self.branches.has_labels() { figure.nodes.get(node.index()) } else { None };
-        drawn.map_or(&[], |drawn| drawn.sketch.internal_fields)
     }
 
     /// The user's note on an event.

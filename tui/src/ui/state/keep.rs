@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use orrery_harness::{Case, Session};
+use orrery_sim::SimTime;
 use orrery_sim::plan::Item;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -46,14 +47,6 @@ pub trait Keeper {
     /// # Errors
     /// If the file does not fit that run.
     fn items_of(&self, token: &str, plan: &str) -> Result<Vec<Item<Json>>, String>;
-
-    /// Orrery does not call this method: every run opens in the story view.
-    fn prefers_debugger(&self) -> bool {
-        false
-    }
-
-    /// Orrery does not call this method: a switch of the view holds for one run.
-    fn prefer_debugger(&self, _is_preferred: bool) {}
 }
 
 /// A saved session.
@@ -75,6 +68,9 @@ struct LeftRun {
     origin: Option<(usize, u64)>,
     /// Its interventions, as a plan file.
     plan: Option<String>,
+    /// The later end to which it goes on, in nanoseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    runs_until: Option<u64>,
     cursor: u64,
     marks: BTreeMap<u64, String>,
     saved: Option<String>,
@@ -105,10 +101,7 @@ impl Model {
         let left = self.left(&token, keeper.as_ref());
         let is_plain = left.runs.len() == 1
             && left.stops.is_empty()
-            && left
-                .runs
-                .iter()
-                .all(|run| (run.cursor == 0 || self.drawing.is_opening) && run.marks.is_empty());
+            && left.runs.iter().all(|run| run.cursor <= self.drawing.start && run.marks.is_empty());
         let text = serde_json::to_string(&left).ok().filter(|_| !is_plain);
         // Only a session that this one contains may be replaced. That excludes one of a later release, one that no longer fits the
         // run, and one that another debugger has saved meanwhile.
@@ -139,10 +132,12 @@ impl Model {
             let plan = origin.and_then(|_| branch.session.case()).map(|case| keeper.plan_of(case));
             let Ok(plan) = plan.transpose() else { continue };
             ids.push(branch.id());
+            let runs_until = origin.and_then(|_| branch.session.case()?.runs_until);
             runs.push(LeftRun {
                 name: branch.name.clone(),
                 origin,
                 plan,
+                runs_until: runs_until.map(SimTime::as_nanos),
                 cursor: branch.session.cursor(),
                 marks: branch.marks.clone(),
                 saved: branch.saved.clone(),
@@ -213,7 +208,8 @@ impl Model {
                 parent.session.seek(event).ok()?;
                 let token = parent.session.header().token.clone();
                 let items = keeper.items_of(&token, run.plan.as_ref()?).ok()?;
-                let fork = fork_with(&*parent.session, &items);
+                let fork =
+                    fork_with(&*parent.session, &items, run.runs_until.map(SimTime::from_nanos));
                 parent.session.seek(before).ok()?;
                 let parent = parent.id();
                 self.branches.add(run.name.clone(), Some((parent, event)), fork?)
@@ -228,14 +224,17 @@ impl Model {
     }
 }
 
-/// The run that has the `items` from the cursor of `parent` on. One key can make several changes in a row.
-fn fork_with(parent: &dyn Session, items: &[Item<Json>]) -> Option<Box<dyn Session>> {
-    let mut own = items.iter().filter(|item| item.behind() >= Some(parent.cursor()));
-    let mut fork = parent.fork(&own.next()?.action).ok()?;
-    for item in own {
-        fork = fork.fork(&item.action).ok()?;
+/// The run that has the `items` from the cursor of `parent` on, and goes on until `end`. One key can make several changes in a row.
+fn fork_with(
+    parent: &dyn Session,
+    items: &[Item<Json>],
+    end: Option<SimTime>,
+) -> Option<Box<dyn Session>> {
+    let mut fork = end.and_then(|end| parent.continued(end));
+    for item in items.iter().filter(|item| item.behind() >= Some(parent.cursor())) {
+        fork = Some(fork.as_deref().unwrap_or(parent).fork(&item.action).ok()?);
     }
-    Some(fork)
+    fork
 }
 
 /// Makes the run up to `event`, if it is that long.

@@ -13,12 +13,12 @@ use orrery_harness::motif::Motif;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::{Report, Verdict};
 use orrery_harness::scan::Scanner;
-use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
+use orrery_harness::session::{Header, NodeView, Row, Session, SessionError, WorldView};
 use orrery_harness::story::Notation;
 use orrery_harness::{Case, Mark};
 use orrery_sim::groups::Groups;
-use orrery_sim::plan::Action as Intervention;
-use orrery_sim::{NodeId, Sequence, Vocabulary};
+use orrery_sim::plan::{Action as Intervention, MessageAddress};
+use orrery_sim::{NodeId, Sequence, Value, Vocabulary};
 use serde_json::Value as Json;
 
 /// The event up to which a run may be made. It can be raised later.
@@ -146,6 +146,14 @@ impl Session for LimitedSession {
 
     fn fault(&self, event: u64) -> Option<Fault> {
         self.session.fault(event)
+    }
+
+    fn message(&self, event: u64, address: MessageAddress) -> Option<Value> {
+        self.session.message(event, address)
+    }
+
+    fn labelled_node(&self, node: NodeId) -> Option<NodeView> {
+        self.session.labelled_node(node)
     }
 
     fn clock_rate(&self, node: NodeId) -> i64 {

@@ -5,6 +5,7 @@ pub mod branches;
 mod by_hand;
 mod drawing;
 pub(super) mod free_play;
+mod going_on;
 pub mod keep;
 pub(super) mod limited_session;
 pub mod model;

@@ -46,7 +46,7 @@ pub struct Play {
     pub saved: u64,
 }
 
-/// A text over the panes.
+/// A page that covers the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sheet {
     /// The keys and signs.
@@ -161,27 +161,27 @@ pub struct Model {
     pub selected: NodeId,
     /// Whether it stays selected when the cursor moves.
     pub is_pinned: bool,
-    /// The pane in use.
-    pub focus: Pane,
-    /// The pane below the diagram on a small screen.
-    pub lower: Pane,
-    /// Whether the pane in use has the whole screen.
+    /// Whether the user wants the details beside the picture.
+    pub has_details: bool,
+    /// The pane of the details.
+    pub pane: Pane,
+    /// Whether the details, or else the diagram, have the whole screen.
     pub is_zoomed: bool,
-    /// How far each pane is scrolled, in lines.
-    pub scroll: [usize; Pane::ALL.len()],
+    /// How far the details are scrolled, in lines.
+    pub scroll: usize,
     /// Playing.
     pub play: Play,
     /// Whether the picture of a web page plays the run, and so moves the cursor.
     pub follows_picture: bool,
     /// The question that is open.
     pub prompt: Option<Prompt>,
-    /// The scroll position of the text over the panes, if one is open. Usually this is the help.
+    /// The scroll position of the page that covers the screen, if one is open. Usually this is the help.
     pub help: Option<usize>,
-    /// Which text that is.
+    /// Which page that is.
     pub sheet: Sheet,
     /// Whether it is the scenario's description instead.
     pub(in crate::ui) has_about: bool,
-    /// The message or the node that it shows instead.
+    /// The message or the node that the details show in place of their pane.
     pub(in crate::ui) reading: Option<Reading>,
     /// The comparison with another run, while it is open.
     pub difference: Option<Difference>,
@@ -226,10 +226,10 @@ impl Model {
             animation: Animation::default(),
             selected: NodeId(1),
             is_pinned: false,
-            focus: Pane::SpaceTime,
-            lower: Pane::Event,
+            has_details: true,
+            pane: Pane::Event,
             is_zoomed: false,
-            scroll: [0; Pane::ALL.len()],
+            scroll: 0,
             play: Play { is_on: false, speed: 2, saved: 0 },
             follows_picture: false,
             prompt: None,
@@ -238,7 +238,7 @@ impl Model {
             has_about: false,
             reading: None,
             difference: None,
-            landmarks: Landmarks::All,
+            landmarks: Landmarks::default(),
             hidden: BTreeSet::new(),
             status: None,
             search: None,
@@ -437,8 +437,13 @@ impl Model {
         self.drawing.before = figure;
         self.drawing.since = event.saturating_sub(1);
         self.drawing.selection = None;
+        self.drawing.is_stepping = false;
+        self.reading = None;
         self.before = before;
-        self.scroll[Pane::Event.index()] = 0;
+        // The other panes keep their lines from event to event.
+        if self.pane == Pane::Event {
+            self.scroll = 0;
+        }
         if let Some(node) = node.filter(|_| !self.is_pinned) {
             self.selected = node;
         }

@@ -3,9 +3,8 @@
 
 use super::model::Model;
 use super::update::LEAP;
-use crate::ui::input::action::{Action, Pane};
+use crate::ui::input::action::Action;
 use crate::ui::navigation::place::Place;
-use crate::ui::render::view;
 
 /// The number of events to make at a time.
 const BIT: u64 = 256;
@@ -58,8 +57,7 @@ impl Model {
             Aim::Place(place) => self.has_made(place),
             Aim::Landmark => {
                 self.session().is_complete()
-                    || self.cursor() < self.last()
-                        && self.is_one_of(self.landmarks_in_use(), self.last())
+                    || self.cursor() < self.last() && self.is_one_of(self.landmarks, self.last())
             }
         }
     }
@@ -72,7 +70,6 @@ impl Model {
         let after = |events| Aim::Place(Place::Event(self.cursor() + events));
         let aim = match action {
             Action::Forward => after(LEAP),
-            Action::PageDown => after(view::page(self, Pane::SpaceTime) as u64),
             Action::End => Aim::Place(Place::End),
             Action::NextLandmark if self.landmark(true).is_none() => Aim::Landmark,
             _ => return false,

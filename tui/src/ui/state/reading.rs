@@ -1,14 +1,14 @@
-//! Opens the page that shows a selected message or node in full.
+//! Shows the fields of the selected message or node in the details.
 
 use orrery_harness::internal::Fate;
-use orrery_harness::session::{Row, RowKind};
+use orrery_harness::session::Row;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::{NodeId, SimTime};
+use orrery_sim::{NodeId, SimTime, Value};
 
 use super::model::Model;
-use super::selection::OfferedMessage;
+use super::selection::{Offer, OfferedMessage};
 
-/// What the page shows.
+/// What the details show in place of their pane.
 pub(in crate::ui) enum Reading {
     Message(Box<MessageDetails>),
     Node(NodeId),
@@ -19,8 +19,8 @@ pub(in crate::ui) struct MessageDetails {
     pub address: MessageAddress,
     /// The protocol's short words for the content.
     pub label: String,
-    /// The content with all fields. `None` if the link has lost the message at once.
-    pub value: Option<String>,
+    /// `None` in a recording, which has only the text of a message.
+    pub fields: Option<Value>,
     pub sent_at: Option<SimTime>,
     pub fate: Fate,
     /// The event in which the receiver has handled the message.
@@ -28,52 +28,27 @@ pub(in crate::ui) struct MessageDetails {
 }
 
 impl Model {
-    pub(super) fn read_node(&mut self, node: NodeId) {
-        self.open_reading(Reading::Node(node));
+    /// Shows the selection in the details. A timer has no fields, so its node is shown.
+    pub(super) fn read_selection(&mut self) {
+        self.scroll = 0;
+        self.reading = self.selected_offer().map(|offer| match offer {
+            Offer::Message(message) => Reading::Message(Box::new(self.details_of(message))),
+            Offer::Timer(timer) => Reading::Node(timer.node),
+            Offer::Node(node) => Reading::Node(node.id),
+        });
     }
 
-    pub(super) fn read_message(&mut self, message: &OfferedMessage) {
-        let drawn = message.drawn.as_ref();
+    fn details_of(&self, message: OfferedMessage) -> MessageDetails {
+        let OfferedMessage { address, label, fate, drawn } = message;
+        let drawn = drawn.as_ref();
         let mut handling = None;
-        if message.fate == Fate::Handled {
+        if fate == Fate::Handled {
             handling = drawn.and_then(|drawn| self.row(drawn.ended)).as_deref().cloned();
         }
-        let had_labels = self.branches.has_labels();
-        self.session_mut().use_labels(true);
-        let label = self.content_of(message).unwrap_or_else(|| message.label.clone());
-        self.session_mut().use_labels(false);
-        let value = self.content_of(message);
-        self.session_mut().use_labels(had_labels);
-        let details = MessageDetails {
-            address: message.address,
-            label,
-            value,
-            sent_at: drawn.map(|drawn| drawn.sent_at),
-            fate: message.fate,
-            handling,
-        };
-        self.open_reading(Reading::Message(Box::new(details)));
-    }
-
-    fn open_reading(&mut self, reading: Reading) {
-        self.reading = Some(reading);
-        self.has_about = false;
-        self.help = Some(0);
-    }
-
-    /// The content of a message: from its arrival, or else from the network just after its sending.
-    fn content_of(&mut self, message: &OfferedMessage) -> Option<String> {
-        let Some(drawn) = &message.drawn else { return self.content_in_network(message.address) };
-        if let Some(row) = self.row(drawn.ended)
-            && matches!(row.kind, RowKind::Arrive { message, .. } if message == drawn.address)
-            && row.payload.is_some()
-        {
-            return row.payload.clone();
-        }
-        let here = self.cursor();
-        self.session_mut().seek(drawn.sent).ok()?;
-        let content = self.content_in_network(message.address);
-        self.session_mut().seek(here).ok()?;
-        content
+        // A pending message is in the network at the cursor.
+        let event = drawn.map_or(self.cursor(), |drawn| drawn.sent);
+        let fields = self.session().message(event, address);
+        let sent_at = drawn.map(|drawn| drawn.sent_at);
+        MessageDetails { address, label, fields, sent_at, fate, handling }
     }
 }

@@ -24,7 +24,7 @@ impl Model {
         let action = Intervention::Heal(Some(name.clone()));
         items.push(Item { name: None, trigger: Trigger::Behind(here), within: None, action });
         let session = self.repeated(items, here + 1)?;
-        self.open_fork(format!("heal {name}"), session);
+        self.open_fork(format!("heal {name}"), self.with_time_for_consequences(session));
         Ok(())
     }
 

@@ -1,7 +1,7 @@
-//! What the user can select in the story view, and what is selected.
+//! What the user can select, and what is selected.
 //!
 //! An *offer* is a message, a timer or a node on which the user can act at the cursor. The offers form one list, through which
-//! Up and Down move. Every run offers the messages of its picture and its nodes. In free play time stands still, so the list
+//! Up and Down move. Every run offers the messages of its diagram and its nodes. In free play time stands still, so the list
 //! begins with the *pending* offers: the messages and timers of which the user can make one happen next.
 
 use orrery_harness::internal::{Fate, Message as LoggedMessage};
@@ -76,11 +76,9 @@ impl Offer<'_> {
 }
 
 impl Model {
-    /// Whether the story view waits for the user to choose what happens next.
+    /// Whether the run waits for the user to choose what happens next.
     pub(in crate::ui) fn is_time_stopped(&self) -> bool {
-        self.is_projecting()
-            && self.is_free_play()
-            && self.index().violation() != Some(self.cursor())
+        self.is_free_play() && self.index().violation() != Some(self.cursor())
     }
 
     /// The first timer of each kind on each node. An intervention names a kind, so it cannot reach the others.
@@ -120,17 +118,17 @@ impl Model {
         offers
     }
 
-    /// The whole list: the pending offers, the other messages of the picture in the order of their sending, and the nodes.
+    /// The whole list: the pending offers, the other messages of the diagram in the order of their rows, and the nodes.
     pub(in crate::ui) fn offers(&self) -> Vec<Offer<'_>> {
         let mut offers = self.pending_offers();
-        for message in &self.shown_exchange().messages {
+        for message in self.messages_of_diagram() {
             let address = message.logged.address;
             let Some(fate) = message.logged.fate_at(self.cursor()) else { continue };
             if offers.iter().any(|offer| offer.selection() == Selection::Message(address)) {
                 continue;
             }
-            let label = self.content_in_network(address).unwrap_or_else(|| message.label.clone());
-            let drawn = Some(message.logged.clone());
+            let label = self.content_in_network(address).unwrap_or(message.label);
+            let drawn = Some(message.logged);
             offers.push(Offer::Message(OfferedMessage { address, label, fate, drawn }));
         }
         offers.extend(self.session().view().nodes.iter().map(Offer::Node));
@@ -144,32 +142,41 @@ impl Model {
         flights.find(|flight| flight.message == address).map(|flight| flight.payload.clone())
     }
 
-    /// The selected offer. Only a story view that stands still has one.
+    /// The selected offer.
     pub(in crate::ui) fn selected_offer(&self) -> Option<Offer<'_>> {
-        let selection = self.drawing.selection?;
-        if !self.is_projecting() || self.is_animating() || self.play.is_on {
-            return None;
-        }
+        let selection = self.selection()?;
         self.offers().into_iter().find(|offer| offer.selection() == selection)
     }
 
-    /// The identity of the selected offer.
+    /// The identity of the selected offer. Only a picture that stands still has one.
     pub(in crate::ui) fn selection(&self) -> Option<Selection> {
-        self.selected_offer().map(|offer| offer.selection())
+        self.drawing.selection.filter(|_| !self.is_animating() && !self.play.is_on)
     }
 
+    /// Whether the list has this offer. A message in a later row of the diagram may not have been sent yet.
+    pub(in crate::ui) fn is_offered(&self, selection: Option<Selection>) -> bool {
+        self.offers().iter().any(|offer| Some(offer.selection()) == selection)
+    }
+
+    /// Selects an offer, if the list has it. Details that show the selection follow it.
     pub(in crate::ui) fn select(&mut self, selection: Option<Selection>) {
         self.play.is_on = false;
-        self.drawing.selection = selection;
+        self.drawing.selection = selection.filter(|_| self.is_offered(selection));
+        if self.reading.is_some() {
+            self.read_selection();
+        }
     }
 
     /// Selects the next offer. If nothing is selected, that is the first message under way, because the user can still lose or delay
-    /// it. Without such a message, it is the first offer.
+    /// it. Without such a message, it is the last one, which is nearest to the cursor.
     pub(super) fn select_next(&mut self) {
         let offers = self.offers();
         let mut all: Vec<Selection> = offers.iter().map(Offer::selection).collect();
         if self.selection().is_none() && !self.is_time_stopped() {
-            all.rotate_left(offers.iter().position(Offer::is_under_way).unwrap_or(0));
+            let last_message = offers.iter().rposition(|offer| matches!(offer, Offer::Message(_)));
+            all.rotate_left(
+                offers.iter().position(Offer::is_under_way).or(last_message).unwrap_or(0),
+            );
         }
         self.select_following(all);
     }

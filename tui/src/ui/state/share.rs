@@ -1,4 +1,4 @@
-//! Shares the moment on the screen: `y` in the story view copies a command that opens it again.
+//! Shares the moment on the screen: `y` copies a command that opens it again.
 
 use orrery_harness::text::{shell_path, shell_word};
 
@@ -7,7 +7,7 @@ use super::update::Command;
 use crate::ui::editor::COMMAND;
 
 impl Model {
-    /// Copies the command that opens the story view of this run at the cursor.
+    /// Copies the command that opens this run at the cursor.
     ///
     /// No flag names the changes that the user has made by hand, so these are first saved as `w`
     /// saves them. The command then names the file.
@@ -17,8 +17,9 @@ impl Model {
             // If this fails, it has told the user why.
             self.save()?;
         }
-        let command =
-            format!("{COMMAND}{} --at {} --projector", self.run_argument()?, self.cursor());
+        // `--at` alone opens the details.
+        let view = if self.has_details { "" } else { " --projector" };
+        let command = format!("{COMMAND}{} --at {}{view}", self.run_argument()?, self.cursor());
         let needs_file = self.branches.here().saved.is_some();
         let remark = if needs_file { "saved; with the file, this opens" } else { "this opens" };
         self.say(format!("{remark} the moment: {command}"));

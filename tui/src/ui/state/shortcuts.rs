@@ -173,7 +173,7 @@ impl Model {
         Ok(Intervention::Cut(Cut::Groups(groups.into())))
     }
 
-    pub(super) fn may_have_link_faults(&self) -> bool {
+    pub(in crate::ui) fn may_have_link_faults(&self) -> bool {
         let view = self.session().view();
         let mut is_disturbed = false;
         // The view shows neither a disturbance, nor a flapping between two of its cuts.

@@ -77,7 +77,7 @@ impl Model {
         if let Some(session) = source.free_play(self.session()) {
             self.branches.replace(session);
             self.look_ahead();
-            self.lower = Pane::Network;
+            self.pane = Pane::Network;
         }
         self.branches.here_mut().source = Some(Rc::new(source));
     }
@@ -121,7 +121,7 @@ impl Model {
         self.named_settings().into_iter().filter(|setting| setting.current > 0).collect()
     }
 
-    /// Whether the text over the panes is the description with the settings.
+    /// Whether the open page is the description with the settings.
     pub(in crate::ui) const fn is_in_about(&self) -> bool {
         self.help.is_some() && self.has_about
     }

@@ -1,9 +1,8 @@
-//! The story view: when it opens, and how it moves from one sentence to the next.
+//! How a run opens, and how the cursor moves from one sentence to the next.
 
 use orrery_harness::figure::Figure;
 
 use super::model::Model;
-use crate::ui::input::action::Pane;
 use crate::ui::navigation::landmarks::Landmarks;
 use crate::ui::navigation::place::Place;
 
@@ -14,32 +13,10 @@ const SEARCH: u64 = 20_000;
 const WALKTHROUGH: u64 = 200_000;
 
 impl Model {
-    /// Lets "next" go to the next sentence, if the scenario has notes.
-    pub(crate) fn follow_narration(&mut self) {
-        if self.is_narrated() {
-            self.landmarks = Landmarks::Narrated;
-        }
-    }
-
-    /// Opens the story view, unless `start` is some event or time. That is something to debug.
+    /// Hides the details, unless `start` is some event or time. That is something to debug.
     pub fn choose_first_view(&mut self, start: Option<Place>) {
-        self.follow_narration();
-        let is_within =
-            start.is_some_and(|place| !matches!(place, Place::Start | Place::Violation));
-        if !is_within {
-            self.project();
-        }
-    }
-
-    /// Switches between the story view and the debugger.
-    pub(super) fn switch_view(&mut self) {
-        if self.is_projecting() {
-            self.focus = Pane::SpaceTime;
-            self.is_zoomed = false;
-            // The debugger marks only what the last event has changed.
-            self.go(self.cursor());
-        } else {
-            self.project();
+        if matches!(start, None | Some(Place::Start | Place::Violation)) {
+            self.hide_details();
         }
     }
 
@@ -59,20 +36,14 @@ impl Model {
 
     /// Makes what the view needs at once, if no ticks come in which that could be done.
     pub(super) fn catch_up(&mut self) {
-        if self.is_projecting() && !self.animation.is_enabled {
+        if !self.animation.is_enabled {
             self.make_walkthrough(WALKTHROUGH);
         }
     }
 
-    /// Opens the story view with the picture that it will keep. Without its walkthrough, the view would show other messages.
-    pub(super) fn project_at_once(&mut self) {
-        self.project();
-        self.make_walkthrough(WALKTHROUGH);
-    }
-
     /// Tells the next sentence. Returns whether there is one.
     pub(super) fn next_sentence(&mut self) -> bool {
-        if self.landmarks_in_use() == Landmarks::Narrated {
+        if self.landmarks == Landmarks::Narrated {
             self.make_next_sentence();
         }
         // The report knows its next line before the run is made that far.
@@ -93,12 +64,18 @@ impl Model {
         (self.cursor(), self.session().figure())
     }
 
-    /// Lets the story view mark all that has happened since an earlier moment, and not only the last event.
+    /// Lets the table mark all that has happened since an earlier moment, and not only the last event.
     pub(super) fn mark_since(&mut self, (event, figure): (u64, Figure)) {
-        if self.is_projecting() && event < self.cursor() {
+        if event < self.cursor() {
             self.drawing.since = event;
             self.drawing.before = Some(figure);
         }
+    }
+
+    /// Goes to an event by a single step, after which the diagram has all events around it.
+    pub(in crate::ui) fn step_to(&mut self, event: u64) {
+        self.jump_to(event);
+        self.drawing.is_stepping = true;
     }
 
     /// Goes back by one sentence, with the marks that it had on the way forward.
@@ -111,6 +88,9 @@ impl Model {
             self.go(told);
         }
         let target = self.landmark(false);
+        if target.is_none() && self.cursor() <= self.drawing.start {
+            return self.say("this is the start of the run");
+        }
         if let Some(event) = target {
             self.go(event);
         }

@@ -41,14 +41,13 @@ pub(in crate::ui) const LEAP: u64 = 10;
 
 /// Executes `action`.
 pub fn update(model: &mut Model, action: Action) -> Option<Command> {
+    model.catch_up();
     let command = apply(model, action);
     model.catch_up();
     command
 }
 
 fn apply(model: &mut Model, action: Action) -> Option<Command> {
-    model.drawing.is_opening &=
-        matches!(action, Action::Tick | Action::Resize(..) | Action::Quit | Action::Leave);
     if model.skip_animation(&action) {
         return None;
     }
@@ -87,16 +86,14 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
     }
     if let Some(offset) = model.help {
         model.help = in_help(model, offset, &action);
-        if model.help.is_none() {
-            model.reading = None;
-        }
         return None;
     }
-    if model.is_projecting() { in_story(model, action) } else { in_run(model, action) }
+    in_run(model, action)
 }
 
-/// Executes `action` in the story view. The keys of a presenter's remote control move through its sentences.
-fn in_story(model: &mut Model, action: Action) -> Option<Command> {
+/// Executes `action` in the run itself.
+pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
+    model.has_fault_menu = false;
     match action {
         Action::SelectNext => model.select_next(),
         Action::SelectPrevious => model.select_previous(),
@@ -104,43 +101,31 @@ fn in_story(model: &mut Model, action: Action) -> Option<Command> {
         Action::Type(digit @ '1'..='9') if model.is_time_stopped() => {
             model.make_happen_by_number(digit as usize - '0' as usize);
         }
-        Action::Hide if model.is_time_stopped() => {
-            model.say("x loses a message: choose one with Up and Down");
+        Action::PageDown | Action::PageUp if model.shows_details() => {
+            model.scroll_details(action == Action::PageDown, usize::MAX);
         }
-        Action::NextPane | Action::PreviousPane => model.switch_view(),
-        Action::ShowAll => model.toggle_fold(),
+        // The keys of a presenter's remote control move through the headlines.
         Action::PreviousLandmark | Action::PageUp => model.previous_sentence(),
         Action::NextLandmark | Action::PageDown => {
             if !model.next_sentence() {
                 travel(model, &Action::NextLandmark);
             }
         }
-        other => return in_run(model, other),
-    }
-    None
-}
-
-/// Executes `action` in the run itself.
-pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command> {
-    model.has_fault_menu = false;
-    match action {
+        Action::RunOn => model.run_past_end(),
         Action::Play | Action::Faster | Action::Slower => play(model, &action),
-        Action::Figure => model.toggle_figure(),
-        Action::Projector => model.switch_view(),
-        Action::Values => model.toggle_values(),
         Action::Curves => model.open_curves(),
         Action::Curve(name) => model.drawing.curve = Some(name),
         Action::NodeLeft => select(model, false),
         Action::NodeRight => select(model, true),
-        Action::Pane(pane) => focus(model, pane),
-        Action::NextPane => focus(model, beside(model.focus, 1)),
-        Action::PreviousPane => focus(model, beside(model.focus, Pane::ALL.len() - 1)),
-        Action::Zoom => model.is_zoomed = !model.is_zoomed,
+        _ if change_view(model, &action) => {}
         Action::Help => open_sheet(model, Sheet::Help),
         Action::Explain => open_sheet(model, Sheet::Explanation),
         Action::Toggle => model.open_about(),
         Action::Landmarks => model.open_landmarks(),
         Action::LandmarksOf(kind) => model.stop_at_landmarks(kind),
+        Action::Hide if model.is_time_stopped() => {
+            model.say("x loses a message: choose one with Up and Down");
+        }
         Action::Hide => hide(model),
         Action::ShowAll => model.show_all(),
         Action::AskGoTo => model.ask(Question::GoTo, String::new()),
@@ -179,19 +164,35 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::Branches => model.open_branches(),
         Action::Compare => model.compare(),
         Action::Save => return model.save().map(Command::Copy),
-        Action::Copy if model.is_projecting() => return model.share_moment(),
-        Action::Copy => return copy_token(model),
+        Action::Copy => return model.share_moment(),
         Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),
         Action::Back => back(model),
         Action::Quit => return Some(quit(model)),
-        Action::PageDown | Action::PageUp if model.focus != Pane::SpaceTime => {
-            let page = view::page(model, model.focus).saturating_sub(1).max(1);
-            scroll(model, model.focus, action == Action::PageDown, page);
-        }
         _ => travel(model, &action),
     }
     None
+}
+
+/// Shows or hides a part of the screen. Returns whether `action` asks for that.
+fn change_view(model: &mut Model, action: &Action) -> bool {
+    match action {
+        Action::Figure => model.drawing.is_hidden = !model.drawing.is_hidden,
+        Action::Zoom => model.is_zoomed = !model.is_zoomed,
+        Action::Pane(pane) => model.show_pane(*pane),
+        Action::Picture => {
+            model.hide_details();
+            model.drawing.is_hidden = false;
+        }
+        Action::Details if model.shows_details() => model.hide_details(),
+        Action::NextPane if model.has_details => model.show_pane(model.pane.beside(1)),
+        Action::PreviousPane if model.has_details => {
+            model.show_pane(model.pane.beside(Pane::ALL.len() - 1));
+        }
+        Action::Details | Action::NextPane | Action::PreviousPane => model.show_pane(model.pane),
+        _ => return false,
+    }
+    true
 }
 
 /// Ends the program, or goes back to the list from which the run was opened.
@@ -217,15 +218,6 @@ fn open_sheet(model: &mut Model, sheet: Sheet) {
 fn next_theme(model: &mut Model) {
     model.settings.theme = model.settings.theme.next();
     model.say(format!("colours: {}", model.settings.theme));
-}
-
-fn copy_token(model: &mut Model) -> Option<Command> {
-    let token = model.token();
-    match &token {
-        Some(token) => model.say(format!("this reproduces the run: {token}")),
-        None => model.problem("the interventions in this run are not saved: w saves them"),
-    }
-    token.map(Command::Copy)
 }
 
 /// Captures or releases the mouse.
@@ -255,11 +247,7 @@ fn travel(model: &mut Model, action: &Action) {
     if *action == Action::Next && model.cursor() == model.last() {
         model.make(1);
     }
-    if *action == Action::NextLandmark && model.landmarks == Landmarks::Narrated {
-        model.make_next_sentence();
-    }
     let (here, node) = (model.cursor(), model.selected);
-    let page = view::page(model, Pane::SpaceTime) as u64;
     let mark = model.mark(here);
     let index = model.index();
     let (target, otherwise) = match action {
@@ -273,14 +261,8 @@ fn travel(model: &mut Model, action: &Action) {
         }
         Action::Forward => (Some(here.saturating_add(LEAP)), ""),
         Action::Backward => (Some(here.saturating_sub(LEAP)), ""),
-        Action::PageDown => (Some(here.saturating_add(page)), ""),
-        Action::PageUp => (Some(here.saturating_sub(page)), ""),
-        Action::NextLandmark => {
-            (model.landmark(true), "no landmark after this event: f chooses which")
-        }
-        Action::PreviousLandmark => {
-            (model.landmark(false), "no landmark before this event: f chooses which")
-        }
+        // `next_sentence` has found none.
+        Action::NextLandmark => (None, "no landmark after this event: f chooses which"),
         Action::Cause => (mark.and_then(Mark::cause), "no event caused this one"),
         Action::Effect => (index.effects_of(here).next(), "this event caused no other"),
         Action::Start => (Some(0), ""),
@@ -290,26 +272,37 @@ fn travel(model: &mut Model, action: &Action) {
     model.play.is_on = false;
     model.stay();
     match target {
-        Some(event) => model.go(event),
+        Some(event) if event.min(model.last()) == here => {
+            model.say(if here == 0 {
+                "this is the start of the run"
+            } else {
+                "this is the last event"
+            });
+        }
+        Some(event) if matches!(action, Action::Start | Action::End) => model.go(event),
+        Some(event) => model.step_to(event),
         None if model.is_hiding() && matches!(action, Action::NextOnNode | Action::Effect) => {
             model.say("there is none so far, and later events are hidden");
         }
         None if is_quiet(model) && matches!(action, Action::Next | Action::NextLandmark) => {
             model.say(QUIET);
         }
-        None if *action == Action::NextLandmark
-            && model.landmarks_in_use() == Landmarks::Narrated =>
-        {
-            model.say(if !model.session().is_complete() {
-                "no further sentence so far: the run has not been made to its end"
-            } else if model.opened_from == Some(OpenedFrom::List) {
-                "this is the end: [ goes back, r edits the flags, q returns to the list"
-            } else {
-                "this is the end: [ goes back, r edits the flags, q quits"
-            });
+        None if *action == Action::NextLandmark && model.landmarks == Landmarks::Narrated => {
+            model.say(words_at_end(model));
         }
         None => model.say(otherwise),
     }
+}
+
+/// What the user can do after the last headline.
+fn words_at_end(model: &Model) -> String {
+    if !model.session().is_complete() {
+        return String::from("no further sentence so far: the run has not been made to its end");
+    }
+    let onward = if model.can_run_on() { "+ runs on" } else { "r edits the flags" };
+    let exit =
+        if model.opened_from == Some(OpenedFrom::List) { "returns to the list" } else { "quits" };
+    format!("this is the end: [ goes back, {onward}, q {exit}")
 }
 
 /// Whether a run without further events only waits for the user.
@@ -413,6 +406,7 @@ fn tick(model: &mut Model) -> Option<Command> {
     let stop = model.watches.stop_within(here, broken.unwrap_or(target));
     let stop = stop.map(|(event, stop)| (event, stop.text().to_owned()));
     model.go(stop.as_ref().map_or(broken.unwrap_or(target), |(event, _)| *event));
+    model.drawing.is_stepping = true;
     if let Some((_, text)) = stop {
         model.play.is_on = false;
         model.say(format!("stopped at the breakpoint {text}; Space resumes"));
@@ -441,7 +435,7 @@ fn select(model: &mut Model, is_right: bool) {
 }
 
 /// Selects `node`, whatever happens next.
-pub(in crate::ui) fn choose(model: &mut Model, node: NodeId) {
+fn choose(model: &mut Model, node: NodeId) {
     model.selected = node;
     model.is_pinned = true;
     if matches!(model.selection(), Some(Selection::Node(_))) {
@@ -462,35 +456,17 @@ fn hide(model: &mut Model) {
     if model.selected == node {
         select(model, false);
     }
-    model.say(format!("{node} has no lane now; what it passed on is dashed; X shows all lanes"));
-}
-
-/// Uses `pane`.
-pub(in crate::ui) fn focus(model: &mut Model, pane: Pane) {
-    model.focus = pane;
-    match pane {
-        Pane::SpaceTime => {}
-        Pane::Figure => model.drawing.is_hidden = false,
-        _ => model.lower = pane,
-    }
-}
-
-fn beside(pane: Pane, steps: usize) -> Pane {
-    Pane::ALL[(pane.index() + steps) % Pane::ALL.len()]
-}
-
-/// Scrolls the text of a pane by this many lines, as far as there is text.
-pub(in crate::ui) fn scroll(model: &mut Model, pane: Pane, is_down: bool, lines: usize) {
-    let height = view::page(model, pane).max(1);
-    let most = view::text_height(model, pane).saturating_sub(height);
-    let offset = &mut model.scroll[pane.index()];
-    *offset = if is_down { (*offset + lines).min(most) } else { offset.saturating_sub(lines) };
+    model.say(format!(
+        "{node} has no lane now: X shows it again. To lose a message, select it with Down"
+    ));
 }
 
 /// Closes the innermost thing that is open, but never the run.
 fn back(model: &mut Model) {
     if model.play.is_on {
         model.play.is_on = false;
+    } else if model.reading.is_some() {
+        model.reading = None;
     } else if model.selection().is_some() {
         model.select(None);
     } else if model.stop_drawing() {
@@ -499,11 +475,11 @@ fn back(model: &mut Model) {
         model.say("no longer exploring");
     } else if model.stay() {
         model.say("the search was stopped");
-    } else if model.is_making() && !model.is_projecting() {
-        // Only the debugger shows that the run is being made.
+    } else if model.is_making() && model.has_details {
+        // Only the first line above the details shows that the run is being made.
         model.is_making = false;
         model.say("the rest of the run is not simulated; G continues it");
-    } else if model.is_zoomed && !model.is_projecting() {
+    } else if model.is_zoomed {
         model.is_zoomed = false;
     } else if model.search.is_some() || model.watches.asked.is_some() {
         model.search = None;
@@ -513,8 +489,8 @@ fn back(model: &mut Model) {
         if let Some(node) = model.mark(model.cursor()).and_then(|mark| mark.node) {
             model.selected = node;
         }
-    } else if model.focus != Pane::SpaceTime && !model.is_projecting() {
-        model.focus = Pane::SpaceTime;
+    } else if model.has_details {
+        model.hide_details();
     } else if model.opened_from == Some(OpenedFrom::List) {
         model.say("nothing is open: q returns to the list");
     } else {
@@ -523,8 +499,8 @@ fn back(model: &mut Model) {
 }
 
 fn in_help(model: &Model, offset: usize, action: &Action) -> Option<usize> {
-    let page = view::help_page(model).max(1);
-    let most = view::help_height(model).saturating_sub(page);
+    let (page, all) = view::sheet_extent(model);
+    let most = all.saturating_sub(page);
     Some(match action {
         Action::Next => (offset + 1).min(most),
         Action::Previous => offset.saturating_sub(1),

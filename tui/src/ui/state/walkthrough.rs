@@ -1,4 +1,4 @@
-//! The report and the timeline of each open run. Both are made between keys, when a view needs them.
+//! The report and the timeline of each open run. Both are made between keys.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -62,14 +62,9 @@ impl Model {
         }
     }
 
-    /// Whether a view with headlines is open. A web page always has them.
-    fn shows_headlines(&self) -> bool {
-        self.is_projecting() || cfg!(target_family = "wasm")
-    }
-
     pub(super) fn needs_walkthrough(&self) -> bool {
         let state = &self.branches.here().overview.state;
-        self.shows_headlines() && matches!(state, State::NotBegun | State::Begun(_))
+        matches!(state, State::NotBegun | State::Begun(_))
     }
 
     /// Makes so many more events for the walkthrough, if it is needed.
@@ -108,7 +103,7 @@ impl Model {
                 headlines.any(|it| it.unit.is_some()) && walkthrough.violation().is_none()
             }
         };
-        self.shows_headlines() && !self.was_found() && self.walkthrough().is_some_and(tells_units)
+        !self.was_found() && self.walkthrough().is_some_and(tells_units)
     }
 
     /// The events of the report's lines, in order.
@@ -134,14 +129,12 @@ impl Model {
         self.headlines_at(self.cursor()).find(|headline| headline.fold.is_some())
     }
 
-    /// Opens the fold at the cursor and goes to its first line, or closes it.
-    pub(super) fn toggle_fold(&mut self) {
-        let Some(fold) = self.fold_here().and_then(|headline| headline.fold) else {
-            return self.say("this headline is no fold: X opens one that counts several things");
-        };
+    /// Opens the fold at the cursor and goes to its first line, or closes it. Returns whether there is one.
+    pub(super) fn toggle_fold(&mut self) -> bool {
+        let Some(fold) = self.fold_here().and_then(|headline| headline.fold) else { return false };
         let is_hiding = self.hides_future();
         let overview = &mut self.branches.here_mut().overview;
-        let State::Made(walkthrough) = &mut overview.state else { return };
+        let State::Made(walkthrough) = &mut overview.state else { return false };
         walkthrough.toggle(fold);
         let own = walkthrough.headlines().iter().filter(|headline| headline.fold == Some(fold));
         let first = own.map(|headline| event_of(headline, is_hiding)).min();
@@ -150,6 +143,7 @@ impl Model {
             self.make(event.saturating_sub(self.last()));
             self.go(event);
         }
+        true
     }
 
     /// The timeline of the current run, without its future if that is hidden.
@@ -195,8 +189,9 @@ impl Model {
             None if is_forward && self.hides_future() => {
                 self.say("the rest is hidden: Enter goes on");
             }
-            None if is_forward => self.jump_to(self.last()),
-            None => self.go_to_started(),
+            None if is_forward && here < self.last() => self.jump_to(self.last()),
+            None if !is_forward && here > self.drawing.start => self.go_to_started(),
+            None => self.say("the timeline has no further bar there"),
         }
     }
 

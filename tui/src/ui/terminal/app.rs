@@ -118,24 +118,6 @@ impl Model {
             let digits: Vec<String> =
                 ('1'..).take(self.named_settings().len()).map(String::from).collect();
             hints.insert(1, (digits.join("/"), "change a setting"));
-        } else if self.is_free_play() && self.context() == Context::Run {
-            hints.push(("u".into(), "undo"));
-            let first = ["?", "]/[", "Space", "h/l", "u", "i", "q"];
-            hints.sort_by_key(|(keys, _)| {
-                first.iter().position(|it| it == keys).unwrap_or(first.len())
-            });
-        }
-        if self.context() == Context::Run {
-            // The way back to the story view must show on the smallest screen.
-            hints.retain(|(keys, _)| keys != "P");
-            hints.insert(1, ("P".into(), "story"));
-            let quit = hints.iter().position(|(keys, _)| keys == "q").unwrap_or(0);
-            hints[..=quit].sort_by_key(|(keys, _)| keys == "Space");
-            self.say_where_q_leads(&mut hints);
-            if self.play.is_on {
-                hints.retain(|(keys, _)| keys != "Space" && keys != "a");
-                hints.insert(2, ("Space".into(), "pause"));
-            }
         }
         hints
     }
@@ -156,8 +138,9 @@ impl Model {
         hints.swap(index, index.saturating_sub(1));
     }
 
-    pub(in crate::ui) fn is_in_story(&self) -> bool {
-        self.is_projecting() && self.context() == Context::Run
+    /// Whether no page, list or prompt has the keys.
+    pub(in crate::ui) fn is_in_run(&self) -> bool {
+        self.context() == Context::Run
     }
 }
 
@@ -166,14 +149,13 @@ impl App for Model {
         let is_aiming = self.is_in_fault_menu();
         match key {
             _ if self.editor.is_some() => Editor::action_of(key),
-            _ if self.is_in_story()
-                && let Some(action) = self.story_action(key) =>
+            _ if self.is_in_run()
+                && let Some(action) = self.selection_action(key) =>
             {
                 Some(action)
             }
-            Key::Char('h' | 'l') | Key::Left | Key::Right if is_aiming => {
-                keys::action_of(Context::Run, key)
-            }
+            Key::Char('h') | Key::Left if is_aiming => Some(Action::NodeLeft),
+            Key::Char('l') | Key::Right if is_aiming => Some(Action::NodeRight),
             Key::Char(digit @ '1'..='9')
                 if is_aiming || self.is_choosing_sides() || self.is_in_about() =>
             {

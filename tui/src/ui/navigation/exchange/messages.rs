@@ -176,7 +176,7 @@ fn add_drops(scope: Scope<'_>, log: &mut MessageLog, sent: u64) {
 }
 
 /// Adds what the protocol says about a message: its label, and whether it is an answer or a refusal.
-fn labelled(model: &Model, logged: &LoggedMessage) -> Message {
+pub(in crate::ui) fn labelled(model: &Model, logged: &LoggedMessage) -> Message {
     let topic = topic_of(model, logged);
     let mut label = String::from(logged.kind);
     if logged.ended > logged.sent

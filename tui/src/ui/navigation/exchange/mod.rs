@@ -1,4 +1,4 @@
-//! Selects the messages that the story view shows at an event.
+//! Selects the messages that the picture shows at an event.
 //!
 //! A run has far more messages than a picture can hold, so the picture shows one *exchange*: the messages that belong to the current
 //! unit, or else those that have led to the event. A *unit* is what the protocol counts, such as one election or one transaction.
@@ -23,6 +23,7 @@ use orrery_sim::units::Purpose;
 
 use crate::ui::state::model::Model;
 use changed::ChangedMessage;
+pub(in crate::ui) use messages::labelled;
 
 /// The most messages that an exchange takes because they concern its unit. More lines could not be told apart.
 const MAX_MESSAGES: usize = 40;

@@ -249,7 +249,7 @@ fn next_timer(model: &Model, node: &NodeView) -> Option<String> {
 fn condition(model: &Model, node: &NodeView, theme: &Theme) -> (Tone, &'static str) {
     let signs = &theme.signs;
     match node {
-        _ if !node.is_up && !super::nodes::has_started(model, node) => (Tone::Faint, signs.future),
+        _ if !node.is_up && !super::node::has_started(model, node) => (Tone::Faint, signs.future),
         _ if !node.is_up => (Tone::Fault, signs.crash),
         _ if node.is_paused => (Tone::Fault, signs.paused),
         _ if node.behaviour != Behaviour::Honest => (Tone::Fault, "?"),
@@ -261,10 +261,7 @@ fn condition(model: &Model, node: &NodeView, theme: &Theme) -> (Tone, &'static s
 /// The name of a node, with the sign of its condition.
 pub(super) fn name(model: &Model, node: &NodeView, theme: &Theme) -> Line {
     let (tone, sign) = condition(model, node, theme);
-    // A story selects nodes only to act on them.
-    let has_selection = !model.is_projecting() || model.is_free_play() || model.is_pinned;
-    let name =
-        if has_selection && node.id == model.target() { Tone::Selected } else { Tone::Title };
+    let name = if node.id == model.target() { Tone::Selected } else { Tone::Title };
     theme.line(name, node.id.to_string()).then(tone, sign)
 }
 

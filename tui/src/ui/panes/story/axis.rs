@@ -77,6 +77,8 @@ impl Anchor {
 pub(super) struct Axis {
     pub columns: Range<usize>,
     pub bursts: Vec<Burst>,
+    /// The number of bursts, with those that have no room.
+    pub all_bursts: usize,
     /// The time that is drawn for a message that never arrives. It is the shortest latency of the scene.
     stub: Duration,
     anchors: BTreeMap<AnchorId, Anchor>,
@@ -88,8 +90,10 @@ impl Axis {
         let latency = |arrow: &Arrow| Some(arrow.logged.arrives?.since(arrow.logged.sent_at));
         let shortest = scene.planned_arrows.iter().filter_map(latency).min();
         let stub = shortest.unwrap_or(Duration::from_millis(1));
-        let mut axis = Self { columns, bursts: vec![], stub, anchors: BTreeMap::new() };
+        let mut axis =
+            Self { columns, bursts: vec![], all_bursts: 0, stub, anchors: BTreeMap::new() };
         axis.find_bursts(scene);
+        axis.all_bursts = axis.bursts.len();
         axis.place_bursts();
         axis.find_anchors(scene);
         axis.separate_signs();

@@ -1,6 +1,6 @@
-//! Chooses what the story view's table says about each node.
+//! Chooses what the table says about each node.
 //!
-//! A protocol sketches its nodes for the debugger, with all that a developer may need. A class needs less: an experiment shows only the
+//! A protocol sketches its nodes with all that a developer may need. A class needs less: without the details, an experiment shows only the
 //! protocol's *main columns*. It also needs what no node knows of itself, such as the error of its clock. Where not everything fits,
 //! the *emphasis* says what stays: the nodes, columns and boxes that the text on the screen names.
 
@@ -23,6 +23,8 @@ use crate::ui::state::model::Model;
 pub(super) const CLOCK: &str = "clock";
 /// The heading of the column with the time until each node's next timeout. A protocol asks for it among its main columns.
 pub(super) const TIMER: &str = "timer";
+/// The heading of the column that says which version each node runs.
+pub(super) const VERSION: &str = "version";
 /// Offsets of clocks and timers are rounded to this many nanoseconds. A clock that is off by less counts as right.
 const MILLISECOND: u64 = 1_000_000;
 /// A script that fires the timeouts itself sets longer timers than this. Their times would say nothing.
@@ -178,7 +180,7 @@ pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact], is_brief:
         let headings = node.sketch.columns.iter().map(|(heading, _)| heading);
         emphasis.columns.extend(headings.filter(|heading| is_named(heading, &said)).cloned());
     }
-    emphasis.columns.push(CLOCK.into());
+    emphasis.columns.extend([CLOCK, VERSION].map(String::from));
     if is_brief {
         emphasis.columns.extend(main_columns(figure).into_iter().map(String::from));
     }
@@ -200,6 +202,12 @@ fn is_named(heading: &str, said: &[String]) -> bool {
     let first = labels::words_of(heading).next().unwrap_or(heading);
     let stem = first.trim_end_matches(['s', 'd']).trim_end_matches('e');
     said.iter().any(|word| word == first || (stem.len() >= MIN_STEM && word.starts_with(stem)))
+}
+
+/// The version of each node, if the run has upgrades.
+pub(super) fn versions(model: &Model) -> Vec<Option<Cell>> {
+    let nodes = model.session().view().nodes.iter();
+    nodes.map(|node| Some(Cell::from(model.version(node.id)?.to_string()))).collect()
 }
 
 /// The time until the next timeout of each node. The list is empty unless the protocol asks for it.

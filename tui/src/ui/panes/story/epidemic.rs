@@ -16,6 +16,7 @@ use crate::ui::navigation::exchange::Exchange;
 use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+use crate::ui::state::selection::Selection;
 
 /// Fewer nodes than this are a table with their messages.
 const MIN_NODES: u32 = 8;
@@ -77,10 +78,14 @@ struct Epidemic<'a> {
 pub(super) fn draw(model: &Model, theme: &Theme, exchange: &Exchange, pen: &mut Pen<'_>) -> bool {
     let Some(unit) = shown_unit(model, exchange) else { return false };
     let Some(spread) = &unit.spread else { return false };
-    // A lesson's pointer and the facts of a violation need the table.
+    // A lesson's pointer and the facts of a violation need the table. Single events and messages need the diagram.
     let needs_table = !model.drawing.pointed.is_empty() || model.reached_violation().is_some();
+    let needs_diagram = model.shows_details()
+        || model.shows_future()
+        || model.drawing.is_hidden
+        || matches!(model.selection(), Some(Selection::Message(_)));
     let has_room = pen.width() >= MIN_ROOM.columns && pen.height() >= MIN_ROOM.lines;
-    if model.session().header().nodes < MIN_NODES || needs_table || !has_room {
+    if model.session().header().nodes < MIN_NODES || needs_table || needs_diagram || !has_room {
         return false;
     }
     let epidemic = Epidemic::new(model, theme, spread);

@@ -1,4 +1,4 @@
-//! The last line of the story view: eight keys for a newcomer, or what can be done with the selection.
+//! The last line of the screen: eight keys for a newcomer, or what can be done with the selection.
 
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
@@ -64,39 +64,54 @@ const fn arrows(theme: &Theme) -> &'static str {
 }
 
 fn story_hints(model: &Model, theme: &Theme) -> Vec<KeyHint> {
+    let is_at_end = model.story_end() == Some(model.cursor());
     let mut hints = vec![];
-    if model.story_end() == Some(model.cursor()) {
-        hints.push(hint("r", "edit flags", Need::Basic));
-    } else {
+    if !is_at_end {
         hints.push(hint("Enter", "next", Need::Essential));
+    } else if model.can_run_on() {
+        hints.push(hint("+", "run on", Need::Essential));
     }
     // The footer of 80 columns has room for the first of these.
-    let mut ways_back = vec![];
+    let mut choices = vec![];
+    let is_playing = model.play.is_on || model.is_animating() && !model.animation.is_frozen();
+    if is_playing {
+        choices.push(hint("Space", "pause", Need::Extra));
+    }
     if model.can_undo() {
-        ways_back.push(hint("u", "undo", Need::Extra));
+        choices.push(hint("u", "undo", Need::Extra));
     }
     if let Some(fold) = model.fold_here() {
-        ways_back.push(hint("X", if fold.is_unfolded { "fold" } else { "open" }, Need::Extra));
+        choices.push(hint("X", if fold.is_unfolded { "fold" } else { "open" }, Need::Extra));
     }
-    ways_back.push(hint("[", "back", Need::Extra));
-    ways_back[0].need = Need::Basic;
-    hints.extend(ways_back);
+    if model.cursor() > model.drawing.start {
+        choices.push(hint("[", "back", Need::Extra));
+    }
+    if !is_playing && !is_at_end {
+        choices.push(hint("Space", "play", Need::Extra));
+    }
+    if let Some(first) = choices.first_mut() {
+        first.need = Need::Basic;
+    }
+    hints.extend(choices);
 
     hints.push(hint(arrows(theme), "select", Need::Basic));
-    if model.play.is_on || model.is_animating() && !model.animation.is_frozen() {
-        hints.push(hint("Space", "pause", Need::Essential));
-        hints.push(hint("< >", "speed", Need::Extra));
-    } else if model.story_end() != Some(model.cursor()) {
-        hints.push(hint("Space", "play", Need::Basic));
-    }
-    hints.push(hint("y", "share", Need::Basic));
-    if model.is_free_play() {
+    if model.has_details {
+        hints.push(hint("j/k", "step", Need::Basic));
+        hints.push(hint("Tab", "pane", Need::Extra));
+    } else if model.is_free_play() {
+        // The line above has the keys of its faults.
         hints.push(hint("E", "can it happen?", Need::Extra));
-    } else if model.story_end() != Some(model.cursor()) {
+    } else if model.may_have_link_faults() {
+        hints.push(hint("H", "heal", Need::Basic));
+    } else {
+        hints.push(hint("p", "partition", Need::Basic));
+    }
+    hints.push(hint("i", "faults", Need::Basic));
+    if !model.is_free_play() {
         hints.push(hint("r", "edit flags", Need::Extra));
     }
-    hints.push(hint("i", "faults", Need::Extra));
-    hints.push(hint("P", "debugger", Need::Essential));
+    hints.push(hint("y", "share", Need::Extra));
+    hints.push(hint("P", "details", Need::Essential));
     hints
 }
 
@@ -113,9 +128,8 @@ fn selection_hints(model: &Model, offer: &Offer<'_>, theme: &Theme) -> Vec<KeyHi
     if !offer.is_pending() {
         hints.push(hint("Enter", "next", Need::Basic));
     }
-    hints.push(hint("Esc", "done", Need::Extra));
+    hints.push(hint("Esc", if model.reading.is_some() { "close" } else { "done" }, Need::Extra));
     hints.push(hint(arrows(theme), "select", Need::Extra));
     hints.push(hint("y", "share", Need::Extra));
-    hints.push(hint("P", "debugger", Need::Extra));
     hints
 }

@@ -1,4 +1,4 @@
-//! The words at the top of the story view. From top to bottom, they are:
+//! The words at the top of the screen. From top to bottom, they are:
 //!
 //! 1. The *headline*: a sentence about what has happened, with its time, and a line `why`.
 //! 2. At a violation, the rule and its facts. At the end of the run, the report's answers to

@@ -1,12 +1,13 @@
-//! The words and signs of the story view: for an event that no headline tells, and for the parts of a scene.
+//! The words and signs of the screen: for an event that no headline tells, and for the parts of a scene.
 
 use orrery_check::text::clip;
 use orrery_harness::internal::Fate;
-use orrery_harness::session::{Row, RowKind};
+use orrery_harness::session::{NoteRow, Row, RowKind};
 use orrery_harness::words::{arrival, grouped, span};
 use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 
+use super::drawn::DrawnMessage;
 use super::scene::{Arrow, Meaning, MilestoneKind, Scene};
 use crate::ui::panes::{message_tone, words};
 use crate::ui::render::text::Line;
@@ -24,13 +25,20 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
         return Some(words);
     }
     let node = row.node?;
-    let notes = clip(&row.note_lines().join("; "), MAX_NOTES, "..");
+    let notes = row.notes.iter().filter(|note| is_prose(note)).map(|note| note.text.as_str());
+    let notes = clip(&notes.collect::<Vec<&str>>().join("; "), MAX_NOTES, "..");
     match &row.new_role {
         Some(role) if notes.is_empty() => Some(format!("{node} is now {role}")),
         Some(role) => Some(format!("{node} is now {role}: {notes}")),
         None if notes.is_empty() => None,
         None => Some(format!("{node}: {notes}")),
     }
+}
+
+/// Whether a note is in words, as `takes the lock` or a printed line is. One such as `Exited` or `Stale(1)` is left to the details.
+fn is_prose(note: &NoteRow) -> bool {
+    let text = &note.text;
+    note.printed_line.is_some() || text.contains(' ') && !text.contains(['(', '{', '='])
 }
 
 /// A fault of nodes or links in plain words.
@@ -44,18 +52,49 @@ pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
     if !row.narration.is_empty() {
         return theme.line(Tone::Title, row.narration.join("; "));
     }
-    if let Some(words) = fault(model, row) {
-        return theme.line(Tone::Fault, words);
-    }
     if let RowKind::Arrive { message, fate, .. } = row.kind {
         let label = row.payload.as_ref().unwrap_or(&row.title);
         return theme.line(Tone::Title, arrival(message, label, fate));
     }
+    plain_row(model, row, theme, false)
+}
+
+/// An event without the raw notes of its node. If its message `is_far` from the lanes, its sender and its receiver are named.
+pub(super) fn plain_row(model: &Model, row: &Row, theme: &Theme, is_far: bool) -> Line {
+    if let Some(words) = fault(model, row) {
+        return theme.line(Tone::Fault, words);
+    }
     let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
+    // A note such as `BecameCandidate t1` only repeats the new role.
+    let has_new_role = row.new_role.is_some();
+    row.notes.retain(|note| is_prose(note) && !has_new_role);
     if let Some(timer) = &row.timer {
         row.title = format!("timeout: {timer}");
     }
-    words::row_line(&row, model.session().header().nodes, theme, false)
+    words::row_line(&row, model.session().header().nodes, theme, is_far)
+}
+
+/// The label of the messages in one row, such as `Prepare 1.n1`.
+pub(super) fn of_arrows<'a>(arrows: &[&'a Arrow]) -> &'a str {
+    // Only a message that has arrived has its whole label.
+    let labels = arrows.iter().map(|arrow| arrow.label.as_str());
+    labels.max_by_key(|label| label.len()).unwrap_or_default()
+}
+
+/// What has become of those messages in one row that were not handled: `; 2 lost`.
+pub(super) fn fates(arrows: &[&Arrow], theme: &Theme) -> Line {
+    let mut line = theme.empty_line();
+    let mut fates: Vec<Fate> = arrows.iter().map(|arrow| arrow.fate).collect();
+    fates.sort_unstable();
+    for alike in fates.chunk_by(Fate::eq).filter(|alike| alike[0] != Fate::Handled) {
+        let tone = message_tone::of(alike[0], Meaning::Request);
+        if alike.len() == arrows.len() {
+            line.add(tone, format!(" {}", fate_with_reason(alike[0])));
+        } else {
+            line.add(tone, format!("; {} {}", alike.len(), fate_name(alike[0])));
+        }
+    }
+    line
 }
 
 /// A sign of one cell, with its colour.
@@ -76,9 +115,8 @@ impl Sign {
 pub(super) const fn arrow_sign(arrow: &Arrow, theme: &Theme) -> Sign {
     let signs = &theme.signs;
     let text = match (arrow.fate, arrow.meaning) {
-        (Fate::Handled, Meaning::Refusal) if theme.is_ascii() => "N",
-        (Fate::Handled, Meaning::Refusal) => "○",
-        (Fate::Handled, _) => signs.good,
+        (Fate::Handled, Meaning::Refusal) => signs.refusal,
+        (Fate::Handled, _) => signs.arrived,
         (Fate::InFlight, _) => signs.ellipsis,
         (Fate::Held | Fate::InInbox, _) => signs.paused,
         (Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown, _) => signs.lost,
@@ -123,10 +161,10 @@ pub(super) fn short_label(arrow: &Arrow, theme: &Theme) -> Option<String> {
     Some(format!("{}{last_word}{facts}", theme.signs.ellipsis))
 }
 
-/// A fate in one or two words. A message that was handled needs none.
+/// A fate in one or two words.
 pub(super) const fn fate_name(fate: Fate) -> &'static str {
     match fate {
-        Fate::Handled => "",
+        Fate::Handled => "arrived",
         Fate::InFlight => "under way",
         Fate::Held | Fate::InInbox => "held up",
         Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown => "lost",
@@ -137,7 +175,7 @@ pub(super) const fn fate_name(fate: Fate) -> &'static str {
 pub(in crate::ui) const fn fate_with_reason(fate: Fate) -> &'static str {
     match fate {
         Fate::CutOff => "lost in the partition",
-        Fate::ReceiverDown => "lost: receiver down",
+        Fate::ReceiverDown => "lost: node is down",
         _ => fate_name(fate),
     }
 }
@@ -150,9 +188,10 @@ pub(super) fn latency(scene: &Scene) -> Option<String> {
     Some(format!("latency {}", span(latencies)?))
 }
 
-/// The sign that a picture with `drawn` messages leaves others out: `9 of 21 messages`. `None` if it has all.
-pub(super) fn share_drawn(scene: &Scene, drawn: usize) -> Option<String> {
+/// The sign that a picture with the `drawn` messages leaves others out: `9 of 21 messages`. `None` if it has all.
+pub(super) fn share_drawn(scene: &Scene, drawn: &[DrawnMessage]) -> Option<String> {
     let all = scene.arrows().count() + scene.other_messages;
+    let drawn = drawn.len();
     if drawn < all { Some(format!("{drawn} of {} messages", grouped(all as u64))) } else { None }
 }
 

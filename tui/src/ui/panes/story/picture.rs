@@ -1,38 +1,47 @@
-//! The middle of the story view: the table of nodes, and their messages in the form that `room` chooses.
+//! The middle of the screen: the table of nodes, their messages in the form that `room` chooses, and the details.
 
-use super::drawn::DrawnMessage;
-use super::room::{self, Arrangement, Form, LIST_HEIGHT};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+use super::diagram::{self, DrawnRows};
+use super::pointing::Picture;
+use super::room::{self, Arrangement, Form};
+use super::scene::Scene;
 use super::table::Table;
-use super::{epidemic, fates, message_list, wires};
+use super::{epidemic, wires};
+use crate::ui::panes::details;
 use crate::ui::render::text::Pen;
 use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
 
-/// Draws the picture. Returns the messages that it shows.
-pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) -> Vec<DrawnMessage> {
-    let exchange = model.shown_exchange();
-    if epidemic::draw(model, theme, &exchange, pen) {
-        return vec![];
+/// Draws the picture, and returns where its parts are.
+pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) -> Picture {
+    let mut pen = Pen::new(buffer, area, theme);
+    if epidemic::draw(model, theme, &model.shown_exchange(), &mut pen) {
+        return Picture { nodes: pen.into_node_areas(), ..Picture::default() };
     }
-    let table = Table::new(model, theme, pen.width(), pen.height());
-    let Arrangement { grid, pitch, form } =
-        room::arrange(&table, &exchange, pen.width(), pen.height());
-    let rows = table.draw(&grid, pitch, pen);
+    let scene = Scene::shown(model);
+    let table = Table::new(model, theme, area.width.into(), area.height.into());
+    let Arrangement { grid, table: table_area, form, details } =
+        room::arrange(&table, &scene, area);
+    let mut pen = Pen::new(buffer, table_area, theme);
     match form {
-        Form::Wires { left } => wires::draw(model, theme, &exchange, (&rows, left), pen),
-        Form::Column { left } => fates::draw_column(model, theme, &exchange, (&rows, left), pen),
-        Form::List => {
-            // The list has a blank line above and below it, as far as it can spare them.
-            let free = pen.height().saturating_sub(grid.height());
-            let margin = usize::from(free > LIST_HEIGHT);
-            let height = free.saturating_sub(2 * margin).max(free.min(LIST_HEIGHT));
-            message_list::draw(
-                model,
-                theme,
-                &exchange,
-                height,
-                &mut pen.below(grid.height() + margin),
-            )
+        Form::Wires { left, pitch } => {
+            let rows = table.draw(&grid, pitch, &mut pen);
+            let messages = wires::draw(model, theme, &scene, (&rows, left), &mut pen);
+            let rows = DrawnRows { messages, events: vec![] };
+            Picture { rows, nodes: pen.into_node_areas(), ..Picture::default() }
+        }
+        Form::Diagram(diagram) => {
+            table.draw(&grid, 1, &mut pen);
+            let mut nodes = pen.into_node_areas();
+            let mut pen = Pen::new(buffer, diagram, theme);
+            let rows = diagram::draw(model, theme, &scene, &mut pen);
+            nodes.extend(pen.into_node_areas());
+            if !details.is_empty() {
+                details::draw(model, theme, details, buffer);
+            }
+            Picture { rows, nodes, diagram, details }
         }
     }
 }

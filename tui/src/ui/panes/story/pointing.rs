@@ -1,10 +1,9 @@
 //! Connects the selection with the cells of the picture: shows what is selected, and finds what a click means.
 
-use orrery_sim::NodeId;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-use super::drawn::DrawnMessage;
+use super::diagram::DrawnRows;
 use crate::ui::render::text::NodeArea;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -16,42 +15,56 @@ const MAX_MISS: u16 = 3;
 const COLUMNS_PER_LINE: u16 = 2;
 
 /// Where the picture has drawn what can be selected.
-pub(super) struct Picture {
-    pub messages: Vec<DrawnMessage>,
+#[derive(Default)]
+pub(in crate::ui) struct Picture {
+    pub(super) rows: DrawnRows,
     /// The parts of each node. The first one is its name.
-    pub nodes: Vec<NodeArea>,
+    pub(super) nodes: Vec<NodeArea>,
+    /// The areas of the diagram and of the details, which are empty if these are not shown.
+    pub(super) diagram: Rect,
+    pub details: Rect,
 }
 
 impl Picture {
     /// Shows the selection. Without one, shows the node that `h` and `l` have chosen for the next fault or request.
     pub(super) fn highlight(&self, model: &Model, theme: &Theme, buffer: &mut Buffer) {
-        match model.selection() {
+        let node = match model.selection() {
             Some(Selection::Message(address)) => {
-                if let Some(drawn) = self.messages.iter().find(|drawn| drawn.address == address) {
-                    drawn.highlight(theme, buffer);
+                let drawn = self.rows.messages.iter().filter(|drawn| drawn.address == address);
+                for cell in drawn.flat_map(|drawn| &drawn.cells) {
+                    buffer[*cell].set_style(theme.style(Tone::Selected));
                 }
-                // A small picture leaves messages out, or tells several in one row. Their nodes are always there.
-                self.highlight_node(address.from, theme, buffer);
-                self.highlight_node(address.to, theme, buffer);
+                return;
             }
-            Some(Selection::Node(node) | Selection::Timer { node, .. }) => {
-                self.highlight_node(node, theme, buffer);
-            }
-            None if model.is_pinned => self.highlight_node(model.target(), theme, buffer),
-            None => {}
+            Some(Selection::Node(node) | Selection::Timer { node, .. }) => node,
+            None if model.is_pinned => model.target(),
+            None => return,
+        };
+        let Some(name) = self.nodes.iter().find(|part| part.node == node) else { return };
+        buffer.set_style(name.area, theme.style(Tone::Selected));
+        // Without colours, only the pointer shows the selection.
+        let before_name = Position::new(name.area.x.saturating_sub(1), name.area.y);
+        if let Some(cell) = buffer.cell_mut(before_name).filter(|cell| cell.symbol() == " ") {
+            cell.set_symbol(theme.signs.cursor).set_style(theme.style(Tone::Focus));
         }
     }
 
-    fn highlight_node(&self, node: NodeId, theme: &Theme, buffer: &mut Buffer) {
-        if let Some(name) = self.nodes.iter().find(|part| part.node == node) {
-            buffer.set_style(name.area, theme.style(Tone::Selected));
-        }
+    /// The event of the diagram's row at a click.
+    pub(in crate::ui) fn event_at(&self, click: Position) -> Option<u64> {
+        let (_, event) = self.rows.events.iter().find(|(line, _)| *line == click.y)?;
+        if self.diagram.contains(click) { Some(*event) } else { None }
     }
 
     /// The message or the node that is nearest to a click, if one is near enough.
-    pub(super) fn selection_at(&self, click: Position) -> Option<Selection> {
+    pub(in crate::ui) fn selection_at(&self, click: Position) -> Option<Selection> {
+        // A row of the diagram is hit only on its own line.
+        if self.diagram.contains(click) && click.y > self.diagram.y {
+            let is_on_line = |cells: &[Position]| cells.first().is_some_and(|it| it.y == click.y);
+            let message = self.rows.messages.iter().find(|drawn| is_on_line(&drawn.cells))?;
+            return Some(Selection::Message(message.address));
+        }
         let mut candidates = vec![];
-        for message in &self.messages {
+        for message in self.rows.messages.iter().filter(|drawn| drawn.tip.is_some()) {
             for cell in &message.cells {
                 let area = Rect::new(cell.x, cell.y, 1, 1);
                 candidates.push((distance(click, area), Selection::Message(message.address)));

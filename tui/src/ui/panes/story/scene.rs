@@ -2,8 +2,8 @@
 //!
 //! A *scene* is the exchange of messages at the cursor. An *arrow* is one of its messages. A *milestone* is something
 //! else that happens at a node meanwhile: a timeout, a request, a crash, or the outcome of the unit (the transaction,
-//! ballot or election that the headline is about). The picture has three forms for different amounts of room: slanted
-//! lines, a column of words, and a list. All three draw a scene, and decide nothing about the run themselves.
+//! ballot or election that the headline is about). The picture is a diagram with a row for each of them, or slanted
+//! wires if a short exchange has room for these. Both draw a scene, and decide nothing about the run themselves.
 
 use orrery_harness::MarkKind;
 use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic, UnitView};
@@ -30,14 +30,16 @@ pub struct Scene {
     pub(super) planned_arrows: Vec<Arrow>,
     /// The milestones in the order of their events, with those that an animation has not reached yet.
     pub(super) planned_milestones: Vec<Milestone>,
-    /// The node with which most arrows begin or end, such as the coordinator.
-    pub(super) hub: Option<NodeId>,
+    /// The last event of the scene: the end of the animation, or else the cursor.
+    pub(super) last_event: u64,
+    /// The event that has led to the last one. That is the last one itself, unless it only ends a wait for the disk.
+    pub(super) cause: u64,
     /// How many other messages the run has sent meanwhile. They have no arrow, however much room there is.
     pub other_messages: usize,
 }
 
 /// One message of a scene.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Arrow {
     /// The message, with its fate at the end of the animation.
@@ -46,6 +48,8 @@ pub struct Arrow {
     pub fate: Fate,
     /// The protocol's label, such as `Vote no, tx1`. While the message is under way, this is only its kind.
     pub label: String,
+    /// The label that it has at the end of the animation.
+    pub(super) final_label: String,
     /// What it means to its receiver.
     pub meaning: Meaning,
     /// Whether its arrival has given the unit an outcome, as the last vote of a quorum does.
@@ -120,14 +124,14 @@ impl Meaning {
 }
 
 impl Arrow {
-    fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
+    pub(super) fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
         let logged = message.logged.clone();
         let fate = logged.fate_at(cursor).unwrap_or(Fate::InFlight);
         let meaning = Meaning::new(message.is_answer, message.refusal);
         let has_ended = logged.ended <= cursor;
         let label = if has_ended { message.label.clone() } else { logged.kind.into() };
         let is_deciding = fate == Fate::Handled && deciding_events.contains(&logged.ended);
-        Self { logged, fate, label, meaning, is_deciding }
+        Self { logged, fate, label, final_label: message.label.clone(), meaning, is_deciding }
     }
 
     pub(super) const fn sender(&self) -> NodeId {
@@ -150,12 +154,9 @@ impl Arrow {
 }
 
 impl Scene {
-    /// The scene that the story view shows.
+    /// The scene that the screen shows.
     pub fn shown(model: &Model) -> Self {
-        Self::of(model, &model.shown_exchange())
-    }
-
-    pub(super) fn of(model: &Model, exchange: &Exchange) -> Self {
+        let exchange = &model.shown_exchange();
         let cursor = model.cursor();
         let unit = exchange.unit.and_then(|index| model.walkthrough()?.units().get(index));
         let outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
@@ -167,7 +168,8 @@ impl Scene {
             cursor,
             planned_arrows: exchange.messages.iter().map(arrow).collect(),
             planned_milestones: milestones(model, exchange, unit),
-            hub: hub(model, exchange, unit),
+            last_event: last_event(model),
+            cause: before_syncs(model, last_event(model)),
             other_messages: 0,
         };
         scene.other_messages = scene.count_other_messages(model);
@@ -184,19 +186,10 @@ impl Scene {
         self.planned_milestones.iter().filter(|milestone| milestone.event <= self.cursor)
     }
 
-    /// The messages in groups that one event has sent, and that have one kind.
-    pub(super) fn broadcasts(&self) -> Vec<Vec<&Arrow>> {
-        let mut broadcasts: Vec<Vec<&Arrow>> = vec![];
-        for arrow in self.arrows() {
-            let is_alike = |other: &Arrow| {
-                other.logged.sent == arrow.logged.sent && other.logged.kind == arrow.logged.kind
-            };
-            match broadcasts.iter_mut().find(|broadcast| is_alike(broadcast[0])) {
-                Some(broadcast) => broadcast.push(arrow),
-                None => broadcasts.push(vec![arrow]),
-            }
-        }
-        broadcasts
+    /// Whether `event` is a timeout or a request that has set messages off, and nothing more.
+    pub(super) fn is_origin(&self, event: u64) -> bool {
+        let mut own = self.planned_milestones.iter().filter(|it| it.event == event).peekable();
+        own.peek().is_some() && own.all(|it| !it.is_outcome() && !it.is_fault())
     }
 
     /// Counts the messages that were sent since the first arrow, but belong to something else.
@@ -231,7 +224,7 @@ fn last_event(model: &Model) -> u64 {
 ///
 /// The last vote arrives in event 20, and the coordinator writes its decision. The disk answers in event 23, which is
 /// the event of the outcome. So the deciding event is 20.
-fn before_syncs(model: &Model, mut event: u64) -> u64 {
+pub(super) fn before_syncs(model: &Model, mut event: u64) -> u64 {
     while let Some(mark) = model.mark(event)
         && mark.kind == MarkKind::Synced
         && let Some(cause) = mark.cause()
@@ -293,33 +286,4 @@ fn crashes(model: &Model, exchange: &Exchange) -> Vec<Milestone> {
         }
     }
     crashes
-}
-
-/// How well a node suits as the hub. The fields are compared in their order.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Centrality {
-    has_begun_and_ended_unit: bool,
-    messages: usize,
-    has_acted_last: bool,
-}
-
-/// The sender around which the exchange turns.
-///
-/// n2 times out, asks the four others for their votes, and is elected. It has begun and ended the election, so it is
-/// the hub, even if a rival has sent more messages.
-fn hub(model: &Model, exchange: &Exchange, unit: Option<&UnitView>) -> Option<NodeId> {
-    let node_of = |event: u64| model.mark(event).and_then(|mark| mark.node);
-    let addresses = || exchange.messages.iter().map(|message| message.logged.address);
-    let centrality = |node: NodeId| {
-        let has_begun = exchange.origins.iter().any(|origin| node_of(*origin) == Some(node));
-        let mut outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
-        let has_ended = outcomes.any(|outcome| outcome.node == node);
-        let own = addresses().filter(|address| address.from == node || address.to == node);
-        Centrality {
-            has_begun_and_ended_unit: has_begun && has_ended,
-            messages: own.count(),
-            has_acted_last: node_of(last_event(model)) == Some(node),
-        }
-    };
-    addresses().map(|address| address.from).max_by_key(|sender| centrality(*sender))
 }

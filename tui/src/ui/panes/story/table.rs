@@ -1,4 +1,4 @@
-//! The table of nodes in the story view, with as many lines for each node as its messages need.
+//! The table of nodes, with as many lines for each node as its messages need.
 //!
 //! The table is the protocol's *figure*, with the columns that `columns` chooses. A *grid* is its layout in a given room, with one line
 //! for each node. Drawing spreads these lines by a *pitch*: with a pitch of 3, two blank lines follow each node, and its messages go
@@ -34,7 +34,7 @@ const SPACED_WALL_PITCH: usize = 4;
 pub(super) struct Table<'a> {
     pub model: &'a Model,
     pub theme: &'a Theme,
-    /// Whether the table has only the main columns of its protocol, as in an experiment.
+    /// Whether the table has only the main columns of its protocol, as in an experiment without the details.
     pub is_brief: bool,
     figure: Figure,
     /// The figure at the last headline. Cells that differ from it are underlined.
@@ -51,8 +51,6 @@ pub(super) struct Rows {
     pub nodes: BTreeMap<NodeId, usize>,
     /// The lines of the walls between the sides of a partition.
     pub walls: Vec<usize>,
-    /// The number of lines that each node has.
-    pub pitch: usize,
 }
 
 /// The node whose row a line is. A row begins with the name of its node.
@@ -86,7 +84,8 @@ impl<'a> Table<'a> {
     pub(super) fn new(model: &'a Model, theme: &'a Theme, width: usize, height: usize) -> Self {
         let view = model.session().view();
         let facts = safety::facts(model);
-        let is_brief = model.follows_report() && model.drawing.pointed.is_empty();
+        let is_brief =
+            model.follows_report() && model.drawing.pointed.is_empty() && !model.has_details;
         let mut figure = model.session().figure().annotated(view);
         let before = if is_opening(model) { None } else { model.drawing.before.clone() };
         let mut before = before.map(|before| before.annotated(view));
@@ -103,6 +102,7 @@ impl<'a> Table<'a> {
             return table;
         }
         let timers = columns::timers(model, &table.figure);
+        let table = table.with_column(columns::VERSION, &columns::versions(model));
         table.with_column(columns::TIMER, &timers).with_clocks(width, height)
     }
 
@@ -134,9 +134,14 @@ impl<'a> Table<'a> {
 
     /// Whether each node has exactly one row, and no other form stands beside the rows.
     pub(super) fn has_row_for_each(&self, grid: &Grid) -> bool {
-        let has_chart = self.model.drawing.curve.is_some();
-        let has_circle = Circle::of(&self.figure).is_some();
-        row_count(grid) == self.figure.nodes.len() && !has_chart && !has_circle
+        let has_ring = Circle::of(&self.figure).is_some_and(|circle| circle.is_ring);
+        row_count(grid) == self.figure.nodes.len() && !self.has_chart() && !has_ring
+    }
+
+    /// A crowd has its curve beside it. So has free play if the user chooses one, because it has no timeline.
+    fn has_chart(&self) -> bool {
+        let is_chosen_in_play = self.model.drawing.curve.is_some() && self.model.is_free_play();
+        is_chosen_in_play || (is_large(&self.figure) && self.figure.is_crowd())
     }
 
     fn margin(&self) -> usize {
@@ -147,14 +152,13 @@ impl<'a> Table<'a> {
     pub(super) fn grid(&self, width: usize, height: usize) -> Grid {
         let model = self.model;
         let figure = &self.figure;
-        let has_chart = (is_large(figure) && figure.is_crowd()) || model.drawing.curve.is_some();
         let layout = Layout {
             width: width.saturating_sub(self.margin()),
             height,
             is_ascii: self.theme.is_ascii(),
             against: self.before.as_ref(),
             focus: Some(model.selected),
-            chart: if has_chart { model.chart(figure) } else { None },
+            chart: if self.has_chart() { model.chart(figure) } else { None },
         };
         let mut grid = figure.emphasized(&layout, &self.emphasis);
         grid.lines.truncate(height);
@@ -175,7 +179,7 @@ impl<'a> Table<'a> {
     /// Draws a grid with `pitch` lines for each node, and its walls across the whole width.
     pub(super) fn draw(&self, grid: &Grid, pitch: usize, pen: &mut Pen<'_>) -> Rows {
         let (spaced, rows) = spread(grid, pitch);
-        figure::draw_grid(&spaced, (1, 1), &self.model.drawing.pointed, self.theme, pen);
+        figure::draw_grid(&spaced, &self.model.drawing.pointed, self.theme, pen);
         for y in &rows.walls {
             pen.put(0, *y, Tone::Lost, &self.theme.signs.cut.repeat(pen.width()));
             pen.put(
@@ -207,7 +211,7 @@ fn spread(grid: &Grid, pitch: usize) -> (Grid, Rows) {
     };
     let has_spaced_walls = pitch >= SPACED_WALL_PITCH;
     let end_of_rows = height_of_rows(grid);
-    let mut rows = Rows { pitch, ..Rows::default() };
+    let mut rows = Rows::default();
     let mut spaced = Grid::default();
     for (index, line) in grid.lines.iter().enumerate() {
         let y = spaced.height();

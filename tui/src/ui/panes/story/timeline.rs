@@ -1,4 +1,4 @@
-//! Lays out the timeline at the bottom of the story view, and draws its axis of time.
+//! Lays out the timeline at the bottom of the screen, and draws its axis of time.
 //!
 //! A *track* is one subject, such as the faults. It has a line for its bars, or several *lanes* if they overlap.
 //! The module `timeline_lane` draws the bars of one lane.
@@ -12,14 +12,16 @@ use orrery_sim::SimTime;
 use orrery_sim::figure::Tone as BarTone;
 use unicode_width::UnicodeWidthStr as _;
 
+use super::timeline_curves;
 use super::timeline_lane::{self, PlacedBar};
+use crate::ui::navigation::watches::Watch;
 use crate::ui::panes::words;
 use crate::ui::render::text::Pen;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
 /// The columns for the names of the tracks.
-const NAME: usize = 8;
+pub(super) const NAME: usize = 8;
 /// The fewest columns between two times on the axis.
 const MIN_TICK: u64 = 10;
 const HIDDEN: &str = "the rest is hidden";
@@ -29,7 +31,9 @@ pub(super) struct Chart {
     timeline: Rc<Timeline>,
     lanes: Vec<Lane>,
     /// The number of columns for the whole run.
-    columns: usize,
+    pub columns: usize,
+    /// The number of lines above the lanes.
+    curves: usize,
 }
 
 /// One line of a track.
@@ -49,12 +53,18 @@ impl Chart {
             let max_lanes = if track.kind == TrackKind::Service { 1 } else { max_lanes };
             lanes.extend(lanes_of(index, track, max_lanes));
         }
-        Self { timeline, lanes, columns: width.saturating_sub(NAME).max(1) }
+        let columns = width.saturating_sub(NAME).max(1);
+        Self { timeline, lanes, columns, curves: timeline_curves::height(model) }
     }
 
-    /// The lines of the lanes and of the axis.
+    /// The lines of the curves, of the lanes and of the axis.
     pub(super) const fn height(&self) -> usize {
-        self.lanes.len() + 1
+        self.curves + self.lanes.len() + 1
+    }
+
+    /// The time at the right end.
+    pub(super) fn end(&self) -> SimTime {
+        self.timeline.end
     }
 
     /// The column after the last one.
@@ -62,7 +72,7 @@ impl Chart {
         NAME + self.columns
     }
 
-    fn column(&self, time: SimTime) -> usize {
+    pub(super) fn column(&self, time: SimTime) -> usize {
         let end = u128::from(self.timeline.end.as_nanos().max(1));
         let offset = u128::from(time.as_nanos()) * self.columns as u128 / end;
         NAME + (offset as usize).min(self.columns - 1)
@@ -84,6 +94,8 @@ impl Chart {
     }
 
     pub(super) fn draw(&self, model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
+        timeline_curves::draw(model, theme, self, pen);
+        let pen = &mut pen.below(self.curves);
         let now = model.shown_time();
         let known_columns =
             self.column(self.timeline.horizon.unwrap_or(self.timeline.end)) + 1 - NAME;
@@ -110,11 +122,29 @@ impl Chart {
                 pen.put(track.label.len(), name_line, Tone::Key, "+");
             }
         }
-        self.draw_axis(now, model.is_hiding(), theme, pen);
+        self.draw_axis(now, model.is_hiding(), theme, &self.marks(model), pen);
     }
 
-    /// Draws the cursor with its time, the note that the future is hidden, and round times where these leave room.
-    fn draw_axis(&self, now: SimTime, is_hiding: bool, theme: &Theme, pen: &mut Pen<'_>) {
+    /// The columns of the user's breakpoints and marks, each with its letter.
+    fn marks(&self, model: &Model) -> Vec<(usize, &'static str)> {
+        // If a breakpoint matches almost everywhere, its letters would hide the axis.
+        let stops = model.watches.stops.iter();
+        let stops = stops.filter(|stop| stop.is_on && stop.hits().len() <= self.columns);
+        let hits = stops.flat_map(Watch::hits).map(|event| (*event, "b"));
+        let marked = model.branches.here().marks.keys().map(|event| (*event, "m"));
+        let place = |(event, letter)| Some((self.column(model.mark(event)?.time), letter));
+        hits.chain(marked).filter_map(place).collect()
+    }
+
+    /// Draws the cursor with its time, the note that the future is hidden, the `marks`, and round times where these leave room.
+    fn draw_axis(
+        &self,
+        now: SimTime,
+        is_hiding: bool,
+        theme: &Theme,
+        marks: &[(usize, &str)],
+        pen: &mut Pen<'_>,
+    ) {
         let y = self.lanes.len();
         let x = self.column(now);
         let sign = theme.signs.cursor_below;
@@ -146,10 +176,14 @@ impl Chart {
                 |other: &Range<usize>| start + label.len() < other.start || start > other.end;
             if is_apart(&cursor_columns)
                 && is_apart(&note_columns)
+                && marks.iter().all(|(x, _)| is_apart(&(*x..*x + 1)))
                 && start + label.len() <= self.right()
             {
                 pen.put(start, y, Tone::Faint, &label);
             }
+        }
+        for (x, letter) in marks {
+            pen.put(*x, y, Tone::Key, letter);
         }
         pen.put(cursor_start, y, Tone::Title, &cursor_text);
     }

@@ -4,25 +4,31 @@
 //! The *tip* of a message's line has the sign of its fate. All signs are placed first. Words then get the room that is
 //! left, the most important first, and are left out where there is none.
 
+use std::ops::Range;
+
 use orrery_harness::internal::Fate;
 
 use super::axis::Axis;
 use super::canvas::{Canvas, Cell, column_of};
-use super::drawn::{self, DrawnMessage};
+use super::drawn::DrawnMessage;
 use super::labels::{self, Sign};
 use super::routes::Router;
 use super::scene::{Arrow, Meaning, Milestone, Scene};
 use super::table::Rows;
-use crate::ui::navigation::exchange::Exchange;
 use crate::ui::navigation::index::Lane;
 use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+use crate::ui::state::selection::Selection;
 
-/// The lines below the last lane: labels, times, and the legend.
-pub(super) const BELOW: usize = 3;
+/// The lines below the last lane: labels, times, the caption and the legend.
+pub(super) const BELOW: usize = 4;
 /// The most columns of a message's label, with a blank at each end.
 const MAX_LABEL: usize = 26;
+/// More wires than this cannot be told apart. A transaction of three nodes has twelve.
+const MAX_WIRES: usize = 12;
+/// More bursts of messages than this leave each too few columns for its labels.
+const MAX_BURSTS: usize = 2;
 
 /// A message that is on the canvas.
 struct Wire<'a> {
@@ -62,19 +68,25 @@ struct Diagram<'a> {
     canvas: Canvas,
 }
 
+/// Whether the scene is one short exchange, whose wires can be read in these columns.
+pub(super) fn are_legible(scene: &Scene, columns: Range<usize>) -> bool {
+    // The wires have no sign for a heartbeat that happens to be the last event.
+    let has_cause = scene.planned_arrows.iter().any(|arrow| arrow.logged.ended == scene.cause)
+        || scene.planned_milestones.iter().any(|milestone| milestone.event == scene.cause);
+    has_cause
+        && (1..=MAX_WIRES).contains(&scene.planned_arrows.len())
+        && Axis::new(scene, columns).all_bursts <= MAX_BURSTS
+}
+
 /// Draws the diagram from the column `left` on. Returns the messages that it shows.
 pub(super) fn draw(
     model: &Model,
     theme: &Theme,
-    exchange: &Exchange,
+    scene: &Scene,
     (rows, left): (&Rows, usize),
     pen: &mut Pen<'_>,
 ) -> Vec<DrawnMessage> {
-    if exchange.messages.is_empty() || left >= pen.width() {
-        return vec![];
-    }
-    let scene = Scene::of(model, exchange);
-    let axis = Axis::new(&scene, left..pen.width());
+    let axis = Axis::new(scene, left..pen.width());
     let router = Router::new(model, &axis, rows);
     // The table has drawn each wall across the whole width, also over the time before the partition.
     for line in &rows.walls {
@@ -90,7 +102,7 @@ pub(super) fn draw(
         .sort_by_key(|arrow| (arrow.fate != Fate::Handled, std::cmp::Reverse(Priority::of(arrow))));
     let mut wires: Vec<Wire<'_>> =
         arrows.into_iter().filter_map(|arrow| diagram.add_line(arrow, &router)).collect();
-    diagram.add_milestones(&scene);
+    diagram.add_milestones(scene);
     wires.sort_by_key(|wire| Priority::of(wire.arrow));
     for index in 0..wires.len() {
         let label = diagram.add_label(&wires[index], &wires);
@@ -99,28 +111,43 @@ pub(super) fn draw(
     diagram.add_times();
     diagram.canvas.draw(theme, pen);
 
+    let drawn: Vec<DrawnMessage> = wires.iter().map(|wire| wire.on_screen(pen)).collect();
     let bottom = (diagram.last_lane() + BELOW).min(pen.height().saturating_sub(1));
-    pen.line(left, bottom, &legend(&scene, &wires, theme, axis.columns.len()));
-    drawn::in_order(wires.iter().map(|wire| wire.on_screen(pen)).collect())
+    pen.line(left, bottom - 1, &caption(model, scene, theme));
+    pen.line(left, bottom, &legend(scene, &drawn, theme, axis.columns.len()));
+    drawn
+}
+
+/// The selected message in full, or else the one that has led to the headline. Its wire may have no room for a label.
+fn caption(model: &Model, scene: &Scene, theme: &Theme) -> Line {
+    let selection = model.selection();
+    let selected =
+        scene.arrows().find(|it| selection == Some(Selection::Message(it.logged.address)));
+    let is_cause = |it: &&Arrow| it.logged.ended == scene.cause && it.logged.sent < scene.cause;
+    let Some(arrow) = selected.or_else(|| scene.arrows().find(is_cause)) else {
+        return Line::default();
+    };
+    let way = format!("{} {} {}  ", arrow.sender(), theme.signs.to, arrow.receiver());
+    let pointer = theme.line(Tone::Focus, format!("{} ", theme.signs.cursor));
+    pointer.then(Tone::Plain, way).and(labels::of_arrows(&[arrow], theme))
 }
 
 impl Wire<'_> {
     fn on_screen(&self, pen: &Pen<'_>) -> DrawnMessage {
         let position = |cell: &Cell| pen.position(cell.column, cell.line);
         let cells = self.cells.iter().filter_map(position).collect();
-        DrawnMessage { tip: position(&self.tip), ..DrawnMessage::new(self.arrow, cells) }
+        DrawnMessage { address: self.arrow.logged.address, cells, tip: position(&self.tip) }
     }
 }
 
 /// The line below the diagram, such as `tx1   ○ no   9 of 12 messages   latency 8 to 12 ms`.
-fn legend(scene: &Scene, wires: &[Wire<'_>], theme: &Theme, width: usize) -> Line {
+fn legend(scene: &Scene, drawn: &[DrawnMessage], theme: &Theme, width: usize) -> Line {
     let mut line = theme.line(Tone::Title, &scene.title);
-    if let Some(refusal) = wires.iter().find(|wire| wire.arrow.has_refused()) {
-        line = line
-            .then(Tone::Plain, "   ")
-            .and(labels::arrow_sign(refusal.arrow, theme).with("no", theme));
+    if let Some(refusal) = scene.arrows().find(|arrow| arrow.has_refused()) {
+        line =
+            line.then(Tone::Plain, "   ").and(labels::arrow_sign(refusal, theme).with("no", theme));
     }
-    if let Some(share) = labels::share_drawn(scene, wires.len()) {
+    if let Some(share) = labels::share_drawn(scene, drawn) {
         line.add(Tone::Faint, format!("   {share}"));
     }
     if let Some(latency) = labels::latency(scene)
@@ -138,7 +165,7 @@ fn label_texts(arrow: &Arrow, theme: &Theme) -> Vec<String> {
     match (arrow.fate, arrow.meaning) {
         // The kind alone, such as `Vote`, would not say that the answer is no.
         (Fate::Handled, Meaning::Refusal) => vec![label, "no".into()],
-        (Fate::Handled, Meaning::Answer) => vec![label, kind.into(), "reply".into()],
+        (Fate::Handled, Meaning::Answer) => vec![label, kind.into()],
         (Fate::Handled, Meaning::Request) => {
             [Some(label), labels::short_label(arrow, theme), Some(kind.into())]
                 .into_iter()
@@ -300,7 +327,7 @@ impl Diagram<'_> {
 
     /// Writes below the last lane when each burst of messages begins, and when the last one ends.
     fn add_times(&mut self) {
-        let line = self.last_lane() + BELOW - 1;
+        let line = self.last_lane() + BELOW - 2;
         let bursts = &self.axis.bursts;
         let starts = bursts.iter().map(|burst| (burst.start, burst.from));
         let end = bursts.last().map(|burst| (burst.end, burst.until));

@@ -1,5 +1,6 @@
 //! The lanes of the diagram: their columns, and the symbols of one line.
 
+use orrery_harness::internal::Fate;
 use orrery_harness::marks::FaultWord;
 use orrery_harness::session::{Row, RowKind};
 use orrery_sim::NodeId;
@@ -9,10 +10,12 @@ use orrery_sim::step::Arrival;
 use crate::ui::navigation::index::{Index, Lane};
 use crate::ui::render::theme::{Theme, Tone};
 
-use super::words;
+use super::labels;
+use super::scene::Arrow;
+use crate::ui::panes::words;
 
 /// Cells between two lanes, at most.
-const SPACING: usize = 8;
+const SPACING: usize = 6;
 /// Cells between two lanes when not all of them fit.
 const SPACING_OF_WINDOW: usize = 5;
 
@@ -23,7 +26,7 @@ const fn closest(lanes: usize) -> usize {
 
 /// The columns of the lanes that are seen.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lanes {
+pub(super) struct Lanes {
     /// The nodes that have a lane, in order.
     nodes: Vec<NodeId>,
     /// The index of the first visible one.
@@ -40,7 +43,7 @@ impl Lanes {
     }
 
     /// As many of these lanes as fit into `width` cells, including the selected one.
-    pub fn fit(width: usize, nodes: Vec<NodeId>, selected: NodeId) -> Self {
+    pub(super) fn fit(width: usize, nodes: Vec<NodeId>, selected: NodeId) -> Self {
         let total = nodes.len();
         let spacing = (width.saturating_sub(1) / total.max(1)).min(SPACING);
         if closest(total) <= spacing {
@@ -58,32 +61,32 @@ impl Lanes {
     }
 
     /// How many cells they take.
-    pub const fn width(&self) -> usize {
+    pub(super) const fn width(&self) -> usize {
         1 + self.count * self.spacing
     }
 
     /// Whether some lanes are not seen.
-    pub(crate) const fn is_window(&self) -> bool {
+    pub(super) const fn is_window(&self) -> bool {
         self.count < self.nodes.len()
     }
 
     /// How many nodes have a lane.
-    pub const fn total(&self) -> usize {
+    pub(super) const fn total(&self) -> usize {
         self.nodes.len()
     }
 
     /// The nodes that are seen.
-    pub fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.nodes.iter().copied().skip(self.first).take(self.count)
     }
 
     /// Whether a node has a lane, seen or not.
-    pub fn has(&self, node: NodeId) -> bool {
+    pub(super) fn has(&self, node: NodeId) -> bool {
         self.nodes.binary_search(&node).is_ok()
     }
 
     /// The column of `node`, if it is seen.
-    pub fn column(&self, node: NodeId) -> Option<usize> {
+    pub(super) fn column(&self, node: NodeId) -> Option<usize> {
         let place = self.nodes.binary_search(&node).ok()?;
         let place = place.checked_sub(self.first).filter(|place| *place < self.count)?;
         Some(1 + place * self.spacing)
@@ -102,7 +105,7 @@ impl Lanes {
 }
 
 /// One line across the lanes.
-pub struct Strip<'a> {
+pub(super) struct Strip<'a> {
     lanes: &'a Lanes,
     theme: &'a Theme,
     cells: Vec<(Tone, &'static str)>,
@@ -112,7 +115,7 @@ pub struct Strip<'a> {
 
 impl<'a> Strip<'a> {
     /// The state of the lanes directly after `event`.
-    pub fn new(lanes: &'a Lanes, index: &Index, event: u64, theme: &'a Theme) -> Self {
+    pub(super) fn new(lanes: &'a Lanes, index: &Index, event: u64, theme: &'a Theme) -> Self {
         let signs = &theme.signs;
         let mut cells = vec![(Tone::Plain, " "); lanes.width()];
         for node in lanes.nodes() {
@@ -130,17 +133,17 @@ impl<'a> Strip<'a> {
     }
 
     /// The cells, left to right.
-    pub fn cells(&self) -> &[(Tone, &'static str)] {
+    pub(super) fn cells(&self) -> &[(Tone, &'static str)] {
         &self.cells
     }
 
     /// Draws the event of `row`. If the sender of its message has no lane, `origin` is the last node with a lane among
     /// the causes.
-    pub(crate) fn draw_row(&mut self, row: &Row, origin: Option<NodeId>) {
+    pub(super) fn draw_row(&mut self, row: &Row, origin: Option<NodeId>) {
         if let RowKind::Arrive { message, fate, .. } = &row.kind {
             let signs = &self.theme.signs;
             let way = match *fate {
-                Arrival::CutOff => (Tone::Lost, signs.wire_lost),
+                Arrival::CutOff | Arrival::Down => (Tone::Lost, signs.wire_lost),
                 _ if self.lanes.has(message.from) => (self.message_tone, signs.wire),
                 _ => (self.message_tone, signs.wire_hidden),
             };
@@ -160,16 +163,21 @@ impl<'a> Strip<'a> {
         }
     }
 
-    /// Draws the messages sent at `row` that the network lost.
-    pub(crate) fn draw_lost(&mut self, row: &Row) {
-        let lost = || row.sent.iter().filter(|sent| sent.is_lost);
-        for sent in lost() {
-            let way = (Tone::Lost, self.theme.signs.wire_lost);
-            self.draw_way(sent.message.from, sent.message.to, way);
+    /// Draws messages of one sender, each with the sign of its fate. One that is under way has not reached the lane of its receiver.
+    pub(super) fn draw_arrows(&mut self, arrows: &[&Arrow]) {
+        let signs = &self.theme.signs;
+        // The longest way is drawn first, so that it covers no shorter one.
+        let mut arrows = arrows.to_vec();
+        arrows
+            .sort_by_key(|arrow| std::cmp::Reverse(arrow.sender().0.abs_diff(arrow.receiver().0)));
+        for arrow in &arrows {
+            let wire = if arrow.fate.is_loss() { signs.wire_lost } else { signs.wire };
+            let tone = labels::arrow_sign(arrow, self.theme).tone;
+            self.draw_way(arrow.sender(), arrow.receiver(), (tone, wire));
         }
-        // A longer way must not cover the end of a shorter one.
-        for sent in lost() {
-            self.put_node(sent.message.to, Tone::Lost, self.theme.signs.lost);
+        for arrow in arrows.iter().filter(|arrow| arrow.fate != Fate::InFlight) {
+            let sign = labels::arrow_sign(arrow, self.theme);
+            self.put_node(arrow.receiver(), sign.tone, sign.text);
         }
     }
 
@@ -195,6 +203,9 @@ impl<'a> Strip<'a> {
             ) => (Tone::Lost, signs.lost),
             (RowKind::Panic, _) => (Tone::Fault, signs.crash),
             (_, Some(role)) if words::leads(role) => (Tone::Role, signs.star),
+            (RowKind::Arrive { .. }, _) if self.message_tone == Tone::Bad => {
+                (Tone::Bad, signs.refusal)
+            }
             (RowKind::Arrive { .. }, _) => (self.message_tone, signs.arrived),
             (RowKind::Ask { .. } | RowKind::GiveUp { .. }, _) => (Tone::Client, signs.client),
             (RowKind::Fault { .. }, _) => (Tone::Fault, signs.local),
@@ -202,7 +213,7 @@ impl<'a> Strip<'a> {
         }
     }
 
-    fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
+    pub(super) fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
         if !self.lanes.has(node) {
             return;
         }
@@ -271,7 +282,7 @@ mod tests {
     #[test]
     fn lanes_spread_and_become_a_window_when_they_do_not_fit() {
         let wide = fit(60, 5, 1);
-        assert_eq!((wide.spacing, wide.count, wide.is_window()), (8, 5, false));
+        assert_eq!((wide.spacing, wide.count, wide.is_window()), (6, 5, false));
         assert_eq!(fit(21, 5, 1).spacing, 4);
         let many = fit(46, 50, 30);
         assert_eq!((many.first, many.count, many.is_window()), (25, 9, true));
@@ -283,7 +294,7 @@ mod tests {
     #[test]
     fn a_node_without_a_lane_takes_no_column() {
         let lanes = Lanes::fit(60, vec![NodeId(1), NodeId(3)], NodeId(3));
-        assert_eq!([1, 2, 3].map(|node| lanes.column(NodeId(node))), [Some(1), None, Some(9)]);
+        assert_eq!([1, 2, 3].map(|node| lanes.column(NodeId(node))), [Some(1), None, Some(7)]);
         assert!(!lanes.has(NodeId(2)));
     }
 }
