@@ -294,7 +294,7 @@ impl Output {
 
 pub(super) fn wrap(text: &str, width: usize, indent: usize) -> String {
     let rows = text.lines().flat_map(|line| Line::of(theme::Tone::Plain, line).wrap(width, indent));
-    let plain = |row: Line| row.pieces().iter().map(|(_, text)| &**text).collect::<String>();
+    let plain = |row: Line| row.text();
     rows.map(|row| plain(row).trim_end().to_string()).collect::<Vec<_>>().join("\n")
 }
 

@@ -75,7 +75,7 @@ pub enum Format {
     Sequence,
     /// The debugger's screen after the last event, as SVG
     Screenshot,
-    /// The story view while it plays, as an animated SVG
+    /// The debugger while it plays, as an animated SVG
     Animation,
 }
 
@@ -139,7 +139,7 @@ impl Format {
             Self::Screenshot => {
                 ("screenshot", "The debugger's screen after the last event, as SVG")
             }
-            Self::Animation => ("animation", "The story view while it plays, as an animated SVG"),
+            Self::Animation => ("animation", "The debugger while it plays, as an animated SVG"),
         }
     }
 

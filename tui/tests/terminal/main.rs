@@ -253,7 +253,7 @@ fn one_command_shrinks_a_failure_and_opens_it() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     let mut terminal =
         Terminal::open_in(folder, &["run", "raft/figure-8", "--bug", "R1", "--shrink", "--tui"]);
-    terminal.wait_for("P debugger");
+    terminal.wait_for("P details");
     terminal.wait_for("Leader Completeness");
     terminal.press("q");
     terminal.wait_for("step it:");

@@ -13,10 +13,8 @@ fn shell(script: &str) -> Terminal {
     Terminal::start("xterm-256color", Path::new(env!("CARGO_TARGET_TMPDIR")), command)
 }
 
-/// The story view and the debugger write a seed differently.
 fn wait_for_seed(terminal: &mut Terminal, name: &str, seed: u64) {
-    let forms = [format!("{name} --seed {seed}"), format!("{name}@{seed}")];
-    terminal.wait(&forms[0], |screen| forms.iter().any(|it| screen.contents().contains(it)));
+    terminal.wait_for(&format!("{name} --seed {seed}"));
 }
 
 #[test]
@@ -38,13 +36,13 @@ fn the_theme_follows_the_background_and_is_remembered_for_it() {
 }
 
 #[test]
-fn the_choice_between_story_and_debugger_holds_for_one_run() {
+fn the_details_are_shown_for_one_run() {
     let mut terminal = shell(r#"for seed in 1 2 3; do "$0" tui raft/figure-8 --seed $seed; done"#);
     for (seed, keys) in [(1, "\t"), (2, "P"), (3, "P")] {
         wait_for_seed(&mut terminal, "raft/figure-8", seed);
-        terminal.wait_for("P debugger");
+        terminal.wait_for("p partition");
         terminal.press(keys);
-        terminal.wait_for("P story");
+        terminal.wait_for("[4 Event]");
         terminal.press("q");
     }
     assert_eq!(terminal.closed(), 0);
@@ -62,7 +60,7 @@ fn it_reads_the_terminal_if_its_input_is_an_ended_pipe() {
 
 #[test]
 fn q_quits_an_experiment_that_was_opened_from_the_shell() {
-    // Tab leads from the story view to the debugger.
+    // Tab opens the details.
     for keys in ["q", "\tq"] {
         let mut terminal = Terminal::open(&["tui", "2pc", "--crash", "coordinator@voted"]);
         terminal.wait_for("Enter next");
@@ -94,7 +92,7 @@ fn a_message_is_selected_read_and_lost_and_a_clicked_node_crashes() {
     terminal.wait_for("wins term 1");
     for (keys, text) in [
         ("\x1b[B", "x lose"),
-        ("v", "content"),
+        ("v", "Message"),
         ("q", "x lose"),
         ("x", "+1 change"),
         ("u", "back in the previous run"),

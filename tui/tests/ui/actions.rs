@@ -1,8 +1,10 @@
 //! The effects of keys on the model.
 
-use crate::ui::support::screens::{keys, open};
+use crate::ui::support::screens::{draw, keys, open};
 use crate::ui::support::session::{nothing, split_brain};
 use orrery::internal::ui::action::{Action, Pane};
+use orrery::internal::ui::app::press;
+use orrery::internal::ui::keys::{Context, KEYS};
 use orrery::internal::ui::model::Model;
 use orrery::internal::ui::update::{Command, update};
 use orrery_sim::NodeId;
@@ -25,15 +27,15 @@ fn status(model: &Model) -> &str {
 #[test]
 fn steps_leaps_and_ends() {
     assert_eq!(cursor_after("jjj"), 3);
-    assert_eq!(cursor_after("<Down><Down>k"), 1);
+    assert_eq!(cursor_after("jjk"), 1);
     assert_eq!(cursor_after("k"), 0);
     assert_eq!(cursor_after("<Ctrl-d><Ctrl-d><Ctrl-u>j"), 11);
     assert_eq!(cursor_after("G"), 51);
     assert_eq!(cursor_after("Gj"), 51);
     assert_eq!(cursor_after("Ggg"), 0);
     assert_eq!(cursor_after("<End><Home>"), 0);
-    // A page is the height of the diagram: nine lines at 80x24.
-    assert_eq!(cursor_after("<PgDn>"), 9);
+    // Without details to scroll, the key of a remote control goes to the next headline.
+    assert_eq!(cursor_after("P<PgDn>"), cursor_after("]"));
 }
 
 #[test]
@@ -110,14 +112,16 @@ fn searching() {
 #[test]
 fn panes_zoom_and_the_way_back() {
     let mut model = model();
-    keys(&mut model, "<Tab><Tab>");
-    assert_eq!((model.focus, model.lower), (Pane::Pending, Pane::Pending));
-    keys(&mut model, "<Shift-Tab>5z");
-    assert_eq!((model.focus, model.is_zoomed), (Pane::History, true));
+    keys(&mut model, "2<Tab>");
+    assert_eq!(model.pane, Pane::Pending);
+    keys(&mut model, "<Shift-Tab>");
+    assert_eq!(model.pane, Pane::Node);
+    keys(&mut model, "5z");
+    assert_eq!((model.pane, model.is_zoomed), (Pane::History, true));
     keys(&mut model, "<Esc>");
-    assert!(!model.is_zoomed);
+    assert!(!model.is_zoomed && model.has_details);
     keys(&mut model, "<Esc>");
-    assert_eq!((model.focus, model.lower), (Pane::SpaceTime, Pane::History));
+    assert_eq!((model.has_details, model.pane), (false, Pane::History));
     assert_eq!(keys(&mut model, "<Esc>"), None);
     model.settings.has_picker = true;
     assert_eq!(keys(&mut model, "<Esc>"), None);
@@ -130,13 +134,13 @@ fn panes_zoom_and_the_way_back() {
 fn a_pane_scrolls_no_further_than_its_text() {
     let mut model = model();
     keys(&mut model, "g11<Enter>4<PgDn><PgDn><PgDn><PgDn><PgDn>");
-    let bottom = model.scroll[Pane::Event.index()];
+    let bottom = model.scroll;
     assert_eq!(model.cursor(), 11);
     assert!(0 < bottom && bottom < 20, "{bottom}");
     keys(&mut model, "<PgUp>");
-    assert!(model.scroll[Pane::Event.index()] < bottom);
+    assert!(model.scroll < bottom);
     keys(&mut model, "<PgDn>j");
-    assert_eq!(model.scroll[Pane::Event.index()], 0);
+    assert_eq!(model.scroll, 0);
 }
 
 #[test]
@@ -176,11 +180,11 @@ fn playing_goes_on_by_the_clock_and_stops_at_a_broken_rule() {
 }
 
 #[test]
-fn the_token_is_shown_and_copied() {
+fn a_command_with_the_token_is_shown_and_copied() {
     let mut model = model();
-    let token = String::from("raft/split-brain@42+bug=R7~3f2a91bc");
-    assert_eq!(keys(&mut model, "y"), Some(Command::Copy(token.clone())));
-    assert!(status(&model).contains(&token));
+    let command = String::from("orrery tui 'raft/split-brain@42+bug=R7~3f2a91bc' --at 2");
+    assert_eq!(keys(&mut model, "jjy"), Some(Command::Copy(command.clone())));
+    assert!(status(&model).contains(&command));
 }
 
 #[test]
@@ -203,10 +207,43 @@ fn an_unknown_key_points_to_the_help() {
 }
 
 #[test]
+fn the_palette_goes_to_a_time_and_says_when_it_finds_nothing() {
+    assert_eq!(cursor_after(":0.2s<Enter>"), 27);
+    assert_eq!(cursor_after(":200ms<Enter>"), 27);
+    for typed in ["qqq", "9s"] {
+        let mut model = model();
+        keys(&mut model, &format!(":{typed}<Enter>"));
+        assert!(status(&model).contains(typed), "{}", status(&model));
+    }
+}
+
+#[test]
+fn no_key_is_without_an_answer() {
+    // These act on the terminal, or only undo something.
+    let is_silent = |action: &Action| {
+        matches!(action, Action::Redraw | Action::Suspend | Action::Leave | Action::Back)
+    };
+    let bindings = KEYS.iter().filter(|it| it.context == Context::Run && !is_silent(&it.action));
+    let mut unanswered = vec![];
+    for binding in bindings {
+        for place in ["P", "PG"] {
+            let mut model = model();
+            keys(&mut model, place);
+            let before = draw(&mut model, (80, 24));
+            let command = press(&mut model, binding.keys[0]);
+            if command.is_none() && draw(&mut model, (80, 24)) == before {
+                unanswered.push(format!("{} after {place}", binding.keys[0]));
+            }
+        }
+    }
+    assert_eq!(unanswered, [""; 0]);
+}
+
+#[test]
 fn a_script_of_names_does_what_keys_do() {
     let mut model = model();
     for line in ["next-landmark", "next-landmark", "cause", "pane-nodes", "go-to 0.2s"] {
         update(&mut model, line.parse().unwrap());
     }
-    assert_eq!((model.cursor(), model.focus), (27, Pane::Nodes));
+    assert_eq!((model.cursor(), model.pane), (27, Pane::Node));
 }

@@ -1,4 +1,4 @@
-//! The story view before an audience: playing, freezing, sharing a moment, and the first line of both views.
+//! The screen before an audience: playing, freezing, sharing a moment, and the first line.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -17,7 +17,7 @@ use super::support::screens::{draw, keys, screen};
 
 const SIZE: (u16, u16) = (120, 36);
 
-/// Two-phase commit whose coordinator crashes, in the story view.
+/// Two-phase commit whose coordinator crashes.
 fn blocked_commit() -> Model {
     let mut model = opened("2pc", &["faults.crash=coordinator@voted", "stop_at=2s"], &[]);
     model.choose_first_view(None);
@@ -114,7 +114,7 @@ fn a_key_in_a_frozen_picture_acts_at_that_moment_but_enter_goes_on() {
 }
 
 #[test]
-fn y_shares_the_moment_in_the_story_and_the_token_in_the_debugger() {
+fn y_shares_the_moment_with_or_without_the_details() {
     let model = &mut blocked_commit();
     for _ in 0..2 {
         let Some(Command::Copy(command)) = keys(model, "<Enter>y") else { panic!("no copy") };
@@ -127,20 +127,19 @@ fn y_shares_the_moment_in_the_story_and_the_token_in_the_debugger() {
             );
         }
     }
-    assert_eq!(keys(model, "Py"), model.token().map(Command::Copy));
+    let Some(Command::Copy(command)) = keys(model, "Py") else { panic!("no copy") };
+    assert!(command.ends_with(&format!(" --at {}", model.cursor())), "{command}");
 }
 
 #[test]
-fn y_saves_a_changed_run_once_and_only_in_the_story() {
+fn y_saves_a_changed_run_once() {
     let files = Rc::new(Cell::new(0));
     let written = Rc::clone(&files);
     let model = &mut blocked_commit().saving(Some(Rc::new(move |_| {
         written.set(written.get() + 1);
         Ok(Saved { path: "mine.plan.toml".into(), token: "token".into() })
     })));
-    assert_eq!(keys(model, "<Enter>DPy"), None);
-    assert_eq!(files.get(), 0);
-    for presses in ["Py", "<Enter>y"] {
+    for presses in ["<Enter>Dy", "<Enter>y"] {
         let copied = keys(model, presses);
         let command = format!("orrery tui mine.plan.toml --at {} --projector", model.cursor());
         assert_eq!(copied, Some(Command::Copy(command)));
@@ -197,7 +196,7 @@ fn a_changed_run_keeps_its_headlines() {
 }
 
 #[test]
-fn both_views_have_the_same_title_and_verdict() {
+fn the_details_change_neither_title_nor_verdict() {
     for (name, bugs, presses, verdict) in [
         ("raft/election", &[][..], "<Enter>", "✓ Safe so far"),
         ("raft/election", &[], "G", "✓ Safe"),
@@ -208,15 +207,12 @@ fn both_views_have_the_same_title_and_verdict() {
         let model = &mut story(name, bugs);
         make_all(model);
         keys(model, presses);
-        let in_story = first_line(model, 160);
+        let plain = first_line(model, 160);
         keys(model, "P");
-        let in_debugger = first_line(model, 160);
-        let (title, rest) = in_story.split_once("    ").unwrap();
-        assert!(title.contains(name) && rest.trim().starts_with(verdict), "{in_story}");
-        assert!(
-            in_debugger.starts_with(title) && in_debugger.contains(rest.trim()),
-            "{in_debugger}"
-        );
+        let detailed = first_line(model, 160);
+        let (title, rest) = plain.split_once("    ").unwrap();
+        assert!(title.contains(name) && rest.trim().starts_with(verdict), "{plain}");
+        assert!(detailed.starts_with(title) && detailed.contains(rest.trim()), "{detailed}");
         assert!(first_line(model, 80).contains(verdict));
     }
 }
@@ -231,7 +227,7 @@ fn colour_of(model: &mut Model, text: &str, sign: &str) -> Option<ratatui::style
 }
 
 #[test]
-fn a_refusal_and_an_answer_have_their_colours_in_both_views() {
+fn a_refusal_and_an_answer_have_their_colours_in_an_exchange_and_among_all_events() {
     let model = &mut opened("2pc", &["votes_no=['n3']", "stop_at=200ms"], &[]);
     model.choose_first_view(None);
     make_all(model);
@@ -239,10 +235,10 @@ fn a_refusal_and_an_answer_have_their_colours_in_both_views() {
     let abort = (1..=model.last()).find(is_abort).unwrap();
     model.go(abort);
     let colour = |tone| Theme::new(ThemeName::Dark, false).style(tone).fg;
-    assert_eq!(colour_of(model, "Vote no", "○"), colour(Tone::Bad));
-    assert_eq!(colour_of(model, "Vote yes", "✓"), colour(Tone::Good));
-    keys(model, "P");
-    assert_eq!(colour_of(model, "Vote no", "◉"), colour(Tone::Bad));
-    assert_eq!(colour_of(model, "Vote yes", "◉"), colour(Tone::Good));
-    assert_eq!(colour_of(model, "Prepare", "◉"), colour(Tone::Message));
+    for presses in ["", "kj"] {
+        keys(model, presses);
+        assert_eq!(colour_of(model, "Vote no", "◀"), colour(Tone::Bad));
+        assert_eq!(colour_of(model, "Vote yes", "◀"), colour(Tone::Good));
+        assert_eq!(colour_of(model, "Prepare", "▶"), colour(Tone::Message));
+    }
 }

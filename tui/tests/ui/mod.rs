@@ -6,6 +6,7 @@ mod console;
 mod dashboard;
 mod figure;
 mod free_play;
+mod going_on;
 mod lesson;
 mod pictures;
 mod predict;

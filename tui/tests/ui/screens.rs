@@ -35,7 +35,7 @@ fn the_full_screen_at_several_places() {
 }
 
 #[test]
-fn a_wide_screen_gives_every_pane_more_room() {
+fn a_wide_screen_gives_every_part_more_room() {
     insta::assert_snapshot!("wide_violation", screen(&mut at("violation"), WIDE));
 }
 
@@ -45,7 +45,7 @@ fn everything_fits_the_smallest_full_screen() {
 }
 
 #[test]
-fn the_usual_screen_with_each_pane_below() {
+fn the_usual_screen_with_each_pane() {
     for (name, place, pane) in [
         ("start", "start", "1"),
         ("cut_event", "27", "4"),
@@ -93,10 +93,10 @@ fn help_questions_and_answers() {
 fn many_nodes_are_seen_through_a_window() {
     let mut model = open(ring(50, 200));
     keys(&mut model, "g81<Enter>");
-    assert!(screen(&mut model, FULL).contains("t(s)      event"));
+    assert!(!screen(&mut model, FULL).contains("of 50 (h/l)"));
     keys(&mut model, "X");
     let shown = screen(&mut model, FULL);
-    assert!(shown.contains("n29-n34 of 50"), "{shown}");
+    assert!(shown.contains(" of 50 (h/l)"), "{shown}");
     insta::assert_snapshot!("many_nodes", shown);
 }
 

@@ -1,17 +1,16 @@
-//! The story view as a place to act: the footer, the help, the selection and its verbs.
+//! The screen as a place to act: the footer, the help, the selection and its verbs.
 
 use std::rc::Rc;
 
 use orrery::internal::drawn_messages;
 use orrery::internal::ui::Files;
-use orrery::internal::ui::action::{Action, Pane};
+use orrery::internal::ui::action::Action;
 use orrery::internal::ui::app::App as _;
 use orrery::internal::ui::key::Key;
 use orrery::internal::ui::keys::{Context, KEYS};
 use orrery::internal::ui::model::Model;
 use orrery::internal::ui::mouse::{Gesture, Mouse};
 use orrery::internal::ui::update::Command;
-use orrery::internal::ui::view::arrangement_now;
 use orrery_harness::session::RowKind;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action as Intervention, MessageAddress};
@@ -27,7 +26,7 @@ use super::support::screens::{draw, keys, screen};
 const SMALL: (u16, u16) = (80, 24);
 const LARGE: (u16, u16) = (120, 36);
 
-/// A short experiment in the story view.
+/// A short experiment.
 fn experiment(name: &str) -> Model {
     let mut model = opened(name, &["stop_at=2s"], &[]);
     model.choose_first_view(None);
@@ -52,7 +51,7 @@ fn selected_line(model: &mut Model) -> String {
     shown.lines().find(|line| line.starts_with(" ▸")).unwrap_or_default().to_owned()
 }
 
-/// Presses Down until the selected line of the list has all these words.
+/// Presses Down until the selected row of the diagram has all these words.
 #[track_caller]
 fn select(model: &mut Model, words: &[&str]) {
     for _ in 0..60 {
@@ -85,21 +84,18 @@ fn click(model: &mut Model, x: usize, y: usize) {
 #[test]
 fn eight_keys_fit_into_eighty_columns_and_playing_names_pause() {
     let model = &mut election();
-    let eight = " Enter next  [ back  ↑↓ select  Space play  y share  P debugger  q quit  ? help";
+    let eight = " Enter next  [ back  ↑↓ select  p partition  i faults  P details  q quit  ? help";
     assert_eq!(footer(model), eight);
-    keys(model, "<Space>");
-    assert_eq!(footer(model), eight.replace("play", "pause"));
-    keys(model, "P");
-    let debugger = footer(model);
-    for hint in ["P story", "Space pause", "q quit", "? help"] {
-        assert!(debugger.contains(hint), "{debugger}");
-    }
+    keys(model, "p");
+    assert!(footer(model).contains("H heal"), "{}", footer(model));
+    keys(model, "u<Space>");
+    assert!(footer(model).contains("Space pause"), "{}", footer(model));
 }
 
 #[test]
 fn the_help_begins_with_one_page_and_the_palette_lists_every_key() {
     let model = &mut election();
-    for _view in ["story", "debugger"] {
+    for _details in ["hidden", "shown"] {
         keys(model, "?");
         assert_shows(model, &["Eight keys", "undo the last change", "every command"]);
         keys(model, "<Esc>P");
@@ -113,7 +109,7 @@ fn the_help_begins_with_one_page_and_the_palette_lists_every_key() {
 }
 
 #[test]
-fn the_palette_finds_losing_a_message_from_the_debugger() {
+fn the_palette_finds_losing_a_message_beside_the_details() {
     let model = &mut election();
     keys(model, "P");
     assert_eq!(keys(model, ":lose<Enter>"), None);
@@ -137,23 +133,25 @@ fn escape_ends_a_selection_and_never_the_run() {
 }
 
 #[test]
-fn arrows_select_in_the_story_and_step_in_the_debugger() {
+fn arrows_select_with_and_without_the_details() {
     let model = &mut election();
     let here = model.cursor();
     keys(model, "<Down><Down><Up>");
     assert_eq!(model.cursor(), here);
     assert!(footer(model).contains("v read · x lose · d delay"), "{}", footer(model));
     keys(model, "jjk");
-    assert_eq!((model.cursor(), selected_line(model)), (here + 1, String::new()));
+    assert_eq!(model.cursor(), here + 1);
+    assert!(!footer(model).contains("v read"), "{}", footer(model));
     keys(model, "P<Down><Down><Up>");
-    assert_eq!(model.cursor(), here + 2);
+    assert_eq!(model.cursor(), here + 1);
+    assert!(footer(model).contains("v read"), "{}", footer(model));
 }
 
 #[test]
 fn a_vote_that_has_arrived_is_lost_from_before_its_arrival_and_one_key_undoes_it() {
     let model = &mut election();
     let here = model.cursor();
-    select(model, &["RequestVoteResponse", "arrived"]);
+    select(model, &["RequestVoteResponse", "yes"]);
     keys(model, "x");
     let [Intervention::Drop(vote)] = changes(model)[..] else { panic!("{}", status(model)) };
     let lost_in = model.cursor();
@@ -172,7 +170,7 @@ fn losing_an_earlier_message_keeps_a_later_one_lost_also_in_a_saved_session() {
     // The vote that has decided the election is the last one to arrive.
     keys(model, ":lose<Enter>x");
     let [Intervention::Drop(last)] = changes(model)[..] else { panic!("{}", status(model)) };
-    select(model, &["RequestVoteResponse", "arrived"]);
+    select(model, &["RequestVoteResponse", "yes"]);
     keys(model, "x");
     assert_eq!(changes(model).len(), 2, "{}", status(model));
     assert_eq!(arrival(model, last), None);
@@ -187,7 +185,7 @@ fn losing_an_earlier_message_keeps_a_later_one_lost_also_in_a_saved_session() {
 #[test]
 fn a_delayed_message_arrives_a_tenth_of_a_second_later() {
     let model = &mut election();
-    select(model, &["RequestVoteResponse", "arrived"]);
+    select(model, &["RequestVoteResponse", "yes"]);
     keys(model, "d");
     let [Intervention::Delay { message, .. }] = changes(model)[..] else { panic!("no delay") };
     let time_of_arrival = |model: &mut Model| {
@@ -202,18 +200,22 @@ fn a_delayed_message_arrives_a_tenth_of_a_second_later() {
 #[test]
 fn a_message_stays_in_the_picture_when_it_is_lost_or_delayed() {
     for name in ["paxos", "gossip", "2pc", "raft"] {
-        for (verb, fate) in [("x", "(lost)"), ("d", "(under way)")] {
+        for (verb, fate) in [("x", " lost"), ("d", " under way")] {
             for downs in 1..=3 {
                 let model = &mut experiment(name);
                 // Up selects the last node, after which the list begins again.
                 keys(model, "<Enter><Enter><Up>");
                 keys(model, &"<Down>".repeat(downs));
-                let way: String = selected_line(model).chars().take(14).collect();
-                assert!(way.contains('→'), "{name} {downs}:\n{}", screen(model, SMALL));
                 keys(model, verb);
                 make_all(model);
+                let [Intervention::Drop(address) | Intervention::Delay { message: address, .. }] =
+                    changes(model)[..]
+                else {
+                    panic!("{name} {downs}:\n{}", screen(model, SMALL));
+                };
                 let line = selected_line(model);
-                assert!(line.starts_with(&way) && line.ends_with(fate), "{name} {way}: {line}");
+                assert!(line.contains(fate), "{name} {downs}:\n{}", screen(model, SMALL));
+                assert!(drawn_messages(model).iter().any(|drawn| drawn.address == address));
             }
         }
     }
@@ -222,10 +224,11 @@ fn a_message_stays_in_the_picture_when_it_is_lost_or_delayed() {
 #[test]
 fn reading_shows_all_fields_and_changes_nothing() {
     let model = &mut election();
-    select(model, &["RequestVoteResponse", "arrived"]);
+    select(model, &["RequestVoteResponse", "yes"]);
     let before = screen(model, SMALL);
     keys(model, "v");
-    assert_shows(model, &["RequestVoteResponse yes, t1", "granted: true", "handled"]);
+    assert_shows(model, &["RequestVoteResponse yes, t1", "granted: true", "arrived"]);
+    assert!(!screen(model, SMALL).contains(['{', '}']));
     keys(model, "<Esc>");
     assert_eq!(screen(model, SMALL), before);
     keys(model, "<Esc><Up>v");
@@ -272,8 +275,7 @@ fn a_click_on_a_drawn_message_highlights_it_and_one_key_loses_that_message() {
     for size in [SMALL, LARGE] {
         let model = &mut election();
         draw(model, size);
-        let area = arrangement_now(model).unwrap().place(Pane::Figure).unwrap();
-        let drawn = drawn_messages(model, area);
+        let drawn = drawn_messages(model);
         // Only the votes go to the candidate n5.
         let vote = drawn.iter().find(|message| message.address.to == NodeId(5)).unwrap();
         let is_shared =
@@ -294,7 +296,7 @@ fn free_play_offers_the_same_verbs_for_pending_and_for_arrived_messages() {
     keys(model, "W<Down>");
     assert!(footer(model).contains("Enter deliver · x lose · d delay · v read"));
     keys(model, "<Enter>");
-    select(model, &["Prepare", "arrived"]);
+    select(model, &["Prepare 1.n1"]);
     keys(model, "x");
     assert!(changes(model).iter().any(|change| matches!(change, Intervention::Drop(_))));
     assert!(!screen(model, SMALL).contains("Promise"), "{}", screen(model, SMALL));

@@ -1,4 +1,4 @@
-//! How the table and the messages of the story view share the room.
+//! How the table and the messages share the room.
 
 use std::collections::BTreeSet;
 

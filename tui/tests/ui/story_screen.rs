@@ -1,4 +1,4 @@
-//! What the story view draws for scripts and counterexamples: animations, partitions, logs and violations.
+//! What the screen shows for scripts and counterexamples: animations, partitions, logs and violations.
 
 use orrery::internal::ui::Place;
 use orrery::internal::ui::action::Action;
@@ -14,7 +14,7 @@ use crate::support::{err, orrery, out};
 
 const SIZE: (u16, u16) = (80, 24);
 
-/// A run of three Raft servers without a script, in the story view.
+/// A run of three Raft servers without a script.
 fn own(lines: &str) -> Model {
     let text = format!(
         "format = 1\ntitle = 't'\nprotocol = 'raft'\nnodes = 3\nstop_at = '600ms'\nlink.latency = '5ms'\n{lines}"
@@ -54,7 +54,7 @@ fn an_animation_draws_the_causes_first_and_ends_where_a_jump_does() {
         animated.act(Action::Tick);
     }
     let first = |text| frames.iter().position(|frame| frame.contains(text));
-    let order = ["Prepare: n1", "Prepare 1.n1: n1", "Promise: n2"].map(first);
+    let order = ["Prepare under way", "Prepare 1.n1", "Promise under way"].map(first);
     assert!(order[0].is_some() && order.is_sorted(), "{order:?}");
     assert_eq!(first(&jumped.sentence(jumped.cursor()).unwrap()[..20]), None);
     assert_eq!(draw(&mut animated, SIZE), draw(&mut jumped, SIZE));
@@ -94,11 +94,7 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
     let wall = line_with(&shown, &["╳ partition ╳"]);
     assert!(line_with(&shown, &[" n3  "]) < wall, "{shown}");
     assert_eq!(line_with(&shown, &[" n2  ", "stopped"]), wall + 1);
-    line_with(&shown, &["RequestVote", "n2 ✗ lost"]);
-
-    // A wider terminal has room for the messages beside the table.
-    let shown = screen(model, (100, 24));
-    line_with(&shown, &[" n2  ", "stopped", "✗ RequestVote from", "lost"]);
+    line_with(&shown, &["✗", "RequestVote", "lost"]);
     line_with(&shown, &["★ elected"]);
 }
 

@@ -1,4 +1,4 @@
-//! The story view, and the user as the network.
+//! The headlines, and the user as the network.
 
 use orrery::internal::ui::Place;
 use orrery::internal::ui::model::Model;
@@ -78,19 +78,19 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
 }
 
 #[test]
-fn a_story_opens_first_but_an_event_opens_the_debugger() {
+fn the_details_are_hidden_unless_the_run_opens_at_an_event() {
     let model = &mut story("raft/figure-8", &[]);
-    assert_shows(model, &["raft/figure-8", "n5  follower", "Enter next", "P debugger", "q quit"]);
+    assert_shows(model, &["raft/figure-8", "n5  follower", "Enter next", "P details", "q quit"]);
     keys(model, "<Tab>");
-    assert_shows(model, &["Space-time", "P story", "q quit"]);
+    assert_shows(model, &["n5  follower", "[4 Event]", "P details", "q quit"]);
     keys(model, "P");
-    assert!(model.is_projecting());
-    for (start, is_story) in
+    assert!(!model.has_details);
+    for (start, is_plain) in
         [(None, true), (Some(Place::Violation), true), (Some(Place::Event(9)), false)]
     {
         let mut model = opened("election/bully-chaos", &[], &[]);
         model.choose_first_view(start);
-        assert_eq!(model.is_projecting(), is_story);
+        assert_eq!(!model.has_details, is_plain);
     }
 }
 
@@ -132,7 +132,7 @@ fn duelling_proposers_are_staged_in_thirteen_presses() {
     take(model, "n1 → n3 Prepare 2.n1");
     take(model, "n2 → n3 Accept blue");
     take(model, "n3 → n2 Nack");
-    assert_shows(model, &["Nack 1.n2, promised 2.n1: n3 → n2 ✓", "lost to 2.n1"]);
+    assert_shows(model, &["Nack 1.n2, promised 2.n1", "lost to 2.n1"]);
     assert!(model.session().remarks().is_empty());
 }
 
@@ -149,7 +149,7 @@ fn a_message_waits_however_long_the_syncs_take_and_one_key_undoes_a_press() {
     keys(model, "x");
     assert!(status(model).contains("choose one"));
     keys(model, "<Down>x<Enter>");
-    assert_shows(model, &["n2 ✗ lost", "promises to accept"]);
+    assert_shows(model, &["Prepare lost", "promises to accept"]);
     assert_eq!(model.session().view().in_flight.len(), 1);
 }
 
@@ -170,8 +170,8 @@ fn a_value_stays_chosen_when_its_majority_has_moved_on() {
 }
 
 #[test]
-fn a_timer_with_data_fires_with_labels_and_with_whole_values() {
-    for presses in ["W1", "Wit<Enter>", "Wvit<Enter>"] {
+fn a_timer_with_data_fires_from_the_menu() {
+    for presses in ["W1", "Wit<Enter>"] {
         let model = &mut story("commit/play", &[]);
         keys(model, presses);
         keys(model, "G");

@@ -74,7 +74,7 @@ fn messages_timers_clocks_disks_and_draws_are_within_reach() {
         (&["draw the rest"], "reseed"),
     ] {
         let mut model = at("700");
-        keys(&mut model, "h<Left><Left><Left>i");
+        keys(&mut model, "hhhhi");
         for text in path {
             choose(&mut model, text);
         }
@@ -111,15 +111,14 @@ fn a_changed_run_has_a_token_once_it_is_written() {
     assert!(status(&model).contains("no interventions"), "{}", status(&model));
     keys(&mut model, "i");
     choose(&mut model, "pause");
-    assert_eq!(keys(&mut model, "y"), None);
-    assert!(status(&model).contains("w saves them"), "{}", status(&model));
-    assert_eq!(keys(&mut model, "w"), Some(Command::Copy(token.clone())));
+    assert_eq!(keys(&mut model, "w"), Some(Command::Copy(token)));
     assert!(status(&model).contains("a.plan.toml"), "{}", status(&model));
-    assert_eq!(keys(&mut model, "y"), Some(Command::Copy(token)));
+    let command = String::from("orrery tui a.plan.toml --at 701");
+    assert_eq!(keys(&mut model, "y"), Some(Command::Copy(command)));
     // The parent run has its own token.
     keys(&mut model, "u");
     let Some(Command::Copy(copied)) = keys(&mut model, "y") else { panic!("it has a token") };
-    assert!(copied.starts_with("raft/leader-crash@7~"), "{copied}");
+    assert!(copied.contains("raft/leader-crash@7~"), "{copied}");
 }
 
 /// A deposed leader answers reads. In the run itself this also happens, but much later.

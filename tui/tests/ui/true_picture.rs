@@ -1,12 +1,14 @@
-//! The picture of the story view says nothing that the events do not say: its lines, colours, bars and headline.
+//! The picture says nothing that the events do not say, and leaves out nothing that its headline needs.
 //!
 //! The picture is made from the log of messages and the units of the report. These checks read the rows of the session
 //! and the world at the cursor instead.
 
+use std::iter::successors;
+
 use orrery::internal::ui::model::Model;
 use orrery::internal::ui::theme::{Theme, Tone};
-use orrery::internal::ui::view::arrangement_now;
 use orrery::internal::{Arrow, DrawnMessage, Meaning, MilestoneKind, Scene, drawn_messages};
+use orrery_harness::MarkKind;
 use orrery_harness::internal::Fate;
 use orrery_harness::session::RowKind;
 use orrery_harness::timeline::{Bar, TrackKind};
@@ -19,6 +21,7 @@ use super::support::live::{make_all, opened};
 use super::support::screens::{draw, keys, screen, text};
 
 const SMALL: (u16, u16) = (80, 24);
+const MEDIUM: (u16, u16) = (120, 36);
 const WIDE: (u16, u16) = (140, 42);
 /// The columns of the timeline that are not its axis of time: two margins, and the names of the tracks.
 const BESIDE_AXIS: u16 = 10;
@@ -101,8 +104,7 @@ fn check_line(model: &Model, arrow: &Arrow, drawn: &DrawnMessage, buffer: &Buffe
 }
 
 fn check_messages(model: &Model, scene: &Scene, buffer: &Buffer) -> Checked {
-    let (_, area) = arrangement_now(model).ok_or("the screen has no room")?.panes[0];
-    let drawn = drawn_messages(model, area);
+    let drawn = drawn_messages(model);
     for arrow in scene.arrows() {
         let about = |defect| format!("{} {}: {defect}", arrow.label, arrow.logged.address);
         check_fate(model, arrow).and_then(|()| check_meaning(arrow)).map_err(about)?;
@@ -110,10 +112,46 @@ fn check_messages(model: &Model, scene: &Scene, buffer: &Buffer) -> Checked {
             check_line(model, arrow, drawn, buffer).map_err(about)?;
         }
     }
-    let all = scene.arrows().count() + scene.other_messages;
-    let has_sign = text(buffer).contains(&format!("{} of ", drawn.len()));
-    require(drawn.is_empty() || drawn.len() == all || has_sign, || {
-        "messages are left out without a sign".into()
+    Ok(())
+}
+
+/// The picture at a headline counts the messages that it leaves out.
+fn check_count(model: &mut Model) -> Checked {
+    for size in [SMALL, MEDIUM, WIDE] {
+        let shown = screen(model, size);
+        let scene = Scene::shown(model);
+        let all = scene.arrows().count() + scene.other_messages;
+        let drawn = drawn_messages(model).len();
+        let is_counted = drawn == 0 || drawn >= all || shown.contains(&format!("{drawn} of "));
+        require(is_counted, || format!("messages are left out without a sign\n{shown}"))?;
+    }
+    Ok(())
+}
+
+/// The message that has caused the event at the cursor is drawn, under its own name. A wait for the disk may lie between the two.
+fn check_cause(model: &Model, buffer: &Buffer) -> Checked {
+    let causes = successors(model.row(model.cursor()), |row| model.row(row.cause?));
+    let mut causes =
+        causes.skip_while(|row| model.mark(row.number).unwrap().kind == MarkKind::Synced);
+    let Some(row) = causes.next() else { return Ok(()) };
+    let RowKind::Arrive { message, .. } = row.kind else { return Ok(()) };
+    let Some(sending) = row.cause.and_then(|event| model.row(event)) else { return Ok(()) };
+    let Some(sent) = sending.sent.iter().find(|sent| sent.message == message) else {
+        return Ok(());
+    };
+    let drawn = drawn_messages(model);
+    // The grid of an epidemic has no messages.
+    let units = model.walkthrough().map_or(&[][..], |walkthrough| walkthrough.units());
+    if drawn.is_empty() && units.iter().any(|unit| unit.spread.is_some()) {
+        return Ok(());
+    }
+    let drawn = drawn.iter().find(|drawn| drawn.address == message);
+    let drawn = drawn.ok_or_else(|| format!("the cause {} {message} is not drawn", sent.kind))?;
+    let words: String = drawn.cells.iter().map(|cell| buffer[*cell].symbol()).collect();
+    let label = row.payload.as_deref().unwrap_or(&sent.kind);
+    let name_in_label = label.split([' ', '(', ',']).next().unwrap_or_default();
+    require(words.contains(&sent.kind) || words.contains(name_in_label), || {
+        format!("the cause {} {message} is drawn as `{words}`", sent.kind)
     })
 }
 
@@ -186,10 +224,11 @@ fn check_headline(model: &Model, buffer: &Buffer) -> Checked {
 }
 
 fn check_screens(model: &mut Model) -> Checked {
-    for size in [SMALL, WIDE] {
+    for size in [SMALL, MEDIUM, WIDE] {
         let buffer = draw(model, size);
         let scene = Scene::shown(model);
         check_messages(model, &scene, &buffer)
+            .and_then(|()| check_cause(model, &buffer))
             .and_then(|()| check_milestones(model, &scene))
             .and_then(|()| check_bars(model, &buffer))
             .and_then(|()| if size == WIDE { check_headline(model, &buffer) } else { Ok(()) })
@@ -208,6 +247,7 @@ fn check_run(model: &mut Model, headlines: usize) -> Checked {
             break;
         }
         check_screens(model)?;
+        check_count(model)?;
         keys(model, "k");
         check_screens(model)?;
         let told = model.last_sentence().map_or(0, |(event, _)| event);
@@ -263,7 +303,7 @@ fn the_pictures_of_all_names_agree_with_their_events() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn crowded_pictures_keep_each_sign_and_their_count_of_messages() {
-    // One has a message of a node to itself beside an arrival, and the other has a single line for its list.
+    // One has a message of a node to itself beside an arrival, and the other has few lines for its diagram.
     for name in ["replication/abd-chaos", "replication/chain-chaos"] {
         if let Err(defect) = check_run(&mut story(name, &[]), 3) {
             panic!("{name}, {defect}");
@@ -288,7 +328,7 @@ fn a_vote_of_no_is_a_refusal_and_gets_its_label() {
         let vote = scene.arrows().find(|arrow| arrow.label.starts_with("Vote no")).unwrap();
         assert_eq!(vote.meaning, Meaning::Refusal);
         line_with(&screen(model, WIDE), &["coordinator", "○", " no"]);
-        line_with(&screen(model, SMALL), &["○", " no"]);
+        line_with(&screen(model, SMALL), &["◀", "Vote no"]);
     }
 }
 

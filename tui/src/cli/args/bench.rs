@@ -41,7 +41,7 @@ pub(in crate::cli) enum Measured {
     Idle,
     /// A cursor goes back and forth in a run of MESSAGES events: the cost of the debugger's jumps
     Seek,
-    /// Enter is pressed all over a run of MESSAGES events: the delay and the frames of the story view
+    /// Enter is pressed all over a run of MESSAGES events: the delay and the frames of the debugger
     Story,
     /// A client asks the program of --command for echoes: the cost of a call to a process
     Process,

@@ -1,4 +1,4 @@
-//! Measures how soon the story view draws after Enter and after a jump in a long run, and how long the frames of an animation take.
+//! Measures how soon the debugger draws after Enter and after a jump in a long run, and how long the frames of an animation take.
 
 use orrery_harness::Registry;
 use ratatui::buffer::Buffer;

@@ -130,7 +130,7 @@ impl<'a> Canvas<'a> {
         let text = self.session.groups().with_names(text);
         for line in Line::of(Tone::Plain, super::line(&text, 4 * COLUMNS)).wrap(COLUMNS - indent, 0)
         {
-            let text: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
+            let text = line.text();
             self.put(class, (self.text + 7 * indent, self.y), text.trim_end());
             self.y += LINE;
         }

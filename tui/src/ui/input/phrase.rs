@@ -30,7 +30,7 @@ impl Phrase {
         let Some(row) = session.row(event) else { return false };
         let line =
             row_line(&row, session.header().nodes, &Theme::new(ThemeName::Mono, false), true);
-        let line: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
+        let line = line.text();
         let lost = row.sent.iter().filter(|sent| sent.is_lost);
         let lost = lost.map(|sent| format!("{} lost in flight", sent.kind));
         let groups = session.groups();

@@ -270,7 +270,7 @@ mod tests {
     }
 
     fn texts(lines: &[Line]) -> Vec<String> {
-        let text = |line: &Line| line.pieces().iter().map(|(_, text)| text.as_str()).collect();
+        let text = Line::text;
         lines.iter().map(text).collect()
     }
 

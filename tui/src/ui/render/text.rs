@@ -94,7 +94,7 @@ impl Line {
     }
 
     /// The text without its tones.
-    pub(in crate::ui) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         self.pieces.iter().map(|(_, piece)| piece.as_str()).collect()
     }
 
@@ -303,7 +303,7 @@ mod tests {
     use super::*;
 
     fn texts(lines: &[Line]) -> Vec<String> {
-        let text = |line: &Line| line.pieces().iter().map(|(_, text)| text.as_str()).collect();
+        let text = Line::text;
         lines.iter().map(text).collect()
     }
 

@@ -10,11 +10,9 @@ use ratatui::style::{Color, Modifier, Style};
 
 use super::story::FakeSession;
 
-/// The debugger with its figure hidden, so that all other panes show.
+/// A run before its first event, with the details shown.
 pub(crate) fn open(session: FakeSession) -> Model {
-    let mut model = Model::new(Box::new(session), Settings::default());
-    keys(&mut model, "F");
-    model
+    Model::new(Box::new(session), Settings::default())
 }
 
 /// Presses keys one after the other: letters as they are, others by their name in angle brackets: `gg<Enter>`.

@@ -205,7 +205,7 @@ impl Picture<'_> {
                 && tone == Tone::Plain
             {
                 // The node has the colour of its dot in the figure.
-                let text: String = line.pieces().iter().map(|(_, text)| text.as_str()).collect();
+                let text = line.text();
                 self.pen.put_styled(x, y, self.theme.shape_style(Shape::Dot, dot.tone), &text);
             }
         }

@@ -84,10 +84,7 @@ pub(super) fn arrange(table: &Table<'_>, scene: &Scene, area: Rect) -> Arrangeme
     let spare = height.saturating_sub(table::height_of_rows(&room.whole));
     let least = if model.shows_details() { MIN_DETAILS_HEIGHT } else { MIN_DIAGRAM_HEIGHT };
     let is_crowded = !table.has_row_for_each(&room.whole);
-    if model.shows_details()
-        && spare < least
-        && !is_crowded
-        && details_width(model, width) < width
+    if model.shows_details() && spare < least && !is_crowded && details_width(model, width) < width
     {
         return left_of_details(table, area);
     }

@@ -129,7 +129,7 @@ fn caption(model: &Model, scene: &Scene, theme: &Theme) -> Line {
     };
     let way = format!("{} {} {}  ", arrow.sender(), theme.signs.to, arrow.receiver());
     let pointer = theme.line(Tone::Focus, format!("{} ", theme.signs.cursor));
-    pointer.then(Tone::Plain, way).and(labels::of_arrows(&[arrow], theme))
+    pointer.then(Tone::Plain, way + &arrow.label).and(labels::fates(&[arrow], theme))
 }
 
 impl Wire<'_> {
