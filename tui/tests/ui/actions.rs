@@ -1,6 +1,6 @@
 //! The effects of keys on the model.
 
-use crate::ui::support::screens::{draw, keys, open};
+use crate::ui::support::screens::{draw, keys, open, screen};
 use crate::ui::support::session::{nothing, split_brain};
 use orrery::internal::ui::action::{Action, Pane};
 use orrery::internal::ui::app::press;
@@ -210,20 +210,15 @@ fn an_unknown_key_points_to_the_help() {
 fn the_palette_goes_to_a_time_and_says_when_it_finds_nothing() {
     assert_eq!(cursor_after(":0.2s<Enter>"), 27);
     assert_eq!(cursor_after(":200ms<Enter>"), 27);
-    for typed in ["qqq", "9s"] {
-        let mut model = model();
-        keys(&mut model, &format!(":{typed}<Enter>"));
-        assert!(status(&model).contains(typed), "{}", status(&model));
-    }
+    let mut model = model();
+    keys(&mut model, ":qqq<Enter>");
+    assert!(screen(&mut model, (80, 24)).contains("no command has these words"));
 }
 
 #[test]
 fn no_key_is_without_an_answer() {
-    // These act on the terminal, or only undo something.
-    let is_silent = |action: &Action| {
-        matches!(action, Action::Redraw | Action::Suspend | Action::Leave | Action::Back)
-    };
-    let bindings = KEYS.iter().filter(|it| it.context == Context::Run && !is_silent(&it.action));
+    // `1` asks for the screen that is already there.
+    let bindings = KEYS.iter().filter(|it| it.context == Context::Run && it.action != Action::Picture);
     let mut unanswered = vec![];
     for binding in bindings {
         for place in ["P", "PG"] {

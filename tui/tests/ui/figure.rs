@@ -12,6 +12,7 @@ use orrery_sim::figure::{Sketch, Slot, Stage, Tone};
 use proptest::prelude::*;
 use ratatui::style::Modifier;
 
+use crate::ui::story_screen::line_with;
 use crate::ui::support::live::{choose, make_all, session};
 use crate::ui::support::screens::{draw, keys, screen};
 
@@ -27,10 +28,11 @@ fn opened(name: &str, set: &[&str], event: u64) -> Model {
     model
 }
 
-/// The text with this attribute in the first lines of the screen.
+/// The text with this attribute in the table.
 fn marked(model: &mut Model, modifier: Modifier) -> String {
+    let heading = line_with(&screen(model, SIZES[1]), &["role", "term"]);
     let buffer = draw(model, SIZES[1]);
-    let cells = buffer.content.iter().take(9 * 120).skip(2 * 120);
+    let cells = buffer.content.iter().skip(heading * 120).take(6 * 120);
     cells
         .filter(|cell| cell.modifier.contains(modifier))
         .map(ratatui::buffer::Cell::symbol)
@@ -75,7 +77,7 @@ fn the_projector_and_the_page_show_a_note_at_its_event() {
     keys(&mut model, "\"ask the class<Enter>P");
     let shown = screen(&mut model, SIZES[0]);
     assert!(
-        shown.contains("your note   ask the class") && !shown.contains("Space-time"),
+        shown.contains("your note   ask the class") && !shown.contains("4 Event"),
         "{shown}"
     );
     keys(&mut model, "j");

@@ -135,7 +135,7 @@ fn a_missed_goal_is_a_stall_and_claims_only_what_was_checked() {
 #[test]
 fn heartbeats_fold_and_unfold() {
     let model = &mut opened("raft/play", &[], &[]);
-    keys(model, "g1s<Enter>");
+    keys(model, "Pg1s<Enter>jz");
     assert_shows(model, &["routine events"]);
     keys(model, "Xj");
     assert!(!screen(model, (80, 24)).contains("routine events"));
@@ -156,7 +156,7 @@ fn attempts_are_counted_without_gaps() {
     let model = &mut opened("raft/play", &["servers=1"], &[]);
     act(model, "crash");
     act(model, "read x");
-    keys(model, "4jjj");
+    keys(model, "<Shift-Tab><Shift-Tab>jjjz");
     assert_shows(model, &["asks n1, try 3"]);
 }
 
@@ -166,7 +166,7 @@ fn a_small_ring_names_every_node() {
     model.make(131);
     model.go(131);
     let shown = screen(model, (80, 24));
-    let ring = shown.lines().find(|line| line.starts_with("│node")).unwrap();
+    let ring = shown.lines().find(|line| line.starts_with(" node")).unwrap();
     for node in 1..=model.session().header().nodes {
         let name = format!("n{node}");
         assert!(

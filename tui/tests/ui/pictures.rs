@@ -56,10 +56,10 @@ fn a_partition_shows_while_it_lasts_and_a_retry_is_told() {
         &[cut, &put("310ms", "7", "n5"), "{ at = '600ms', heal = 'all' }"],
     );
     until(model, "leads term 2");
-    assert_shows(model, &["separates n1, n2 and n3 from n4 and n5", "n3 A ", "n5 B ", "(1 x=7"]);
+    assert_shows(model, &["separates n1, n2 and n3 from n4 and n5", "╳ partition ╳", "(1 x=7"]);
     until(model, "c1 retries Put x=7 at n3");
     let shown = screen(model, (80, 24));
-    assert!(!shown.contains("separates") && !shown.contains("side"), "{shown}");
+    assert!(!shown.contains("separates") && !shown.contains("╳ partition"), "{shown}");
 }
 
 #[test]
@@ -146,9 +146,9 @@ fn chord_opens_on_its_ring_and_follows_one_look_up() {
 
 #[test]
 fn regions_have_a_line_each() {
-    assert_shows(&mut opened("store/hospital", &[], &[]), &["eu  ○ n1  ○ n3", "us  ○ n2  ○ n4"]);
     let model = &mut opened("store/hospital", &["residency=false"], &[]);
-    assert_shows(model, &["│data residency: off"]);
+    keys(model, "P");
+    assert_shows(model, &["eu  ○ n1  ○ n3", "us  ○ n2  ○ n4", "data residency: off"]);
 }
 
 #[test]
@@ -157,6 +157,7 @@ fn a_seed_chokes_links_only_with_choking() {
         let model = &mut opened("peers/swarm", &[&format!("choking={is_on}")], &[]);
         model.make(500);
         model.go(500);
+        keys(model, "P");
         let shown = screen(model, (80, 24));
         let seed = shown.lines().find(|line| line.contains("#####")).unwrap();
         assert!(seed.contains('>') && seed.contains('x') == is_on, "{shown}");
@@ -168,5 +169,5 @@ fn the_sentence_beside_a_violation_is_whole() {
     let model = &mut opened("raft/figure-8", &[], &["R1"]);
     make_all(model);
     keys(model, "G");
-    assert_shows(model, &["! Leader Completeness", "earlier (5.4.1)", "n5  leader"]);
+    assert_shows(model, &["Violated: Leader Completeness", "earlier (5.4.1)", "n5  ★ LEADER"]);
 }

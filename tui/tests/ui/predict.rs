@@ -29,9 +29,8 @@ fn keys_lead_where_they_always_do_and_no_later_event_exists() {
     let (mut hidden, mut open) = (figure_8(true), figure_8(false));
     for text in [
         "j",
-        "]",
-        "]",
         "<Ctrl-d>",
+        "]",
         "g40<Enter>",
         "sn5 leader<Enter>c",
         "gcrash n5<Enter>",
@@ -58,6 +57,18 @@ fn goals_and_the_verdict_appear_when_they_are_reached() {
             assert_eq!(shown.contains(secret), place < known, "{secret}:\n{shown}");
         }
     }
+}
+
+#[test]
+fn playing_the_headlines_of_a_hidden_run_stops_at_its_violation() {
+    let mut model = figure_8(true);
+    keys(&mut model, "Pg40<Enter>");
+    make_all(&mut model);
+    keys(&mut model, ">>>>>>> ");
+    for _ in 0..2_000 {
+        update(&mut model, Action::Tick);
+    }
+    assert_eq!((model.cursor(), model.play.is_on), (141, false));
 }
 
 #[test]

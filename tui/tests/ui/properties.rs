@@ -81,9 +81,10 @@ proptest! {
     }
 
     #[test]
-    fn a_step_back_undoes_a_step(start in 0_u64..51) {
+    fn a_step_back_undoes_a_step(start in 1_u64..51) {
         let mut model = open(split_brain());
-        model.go(start);
+        model.go(start - 1);
+        keys(&mut model, "j");
         let before = (model.cursor(), model.session().view().clone(), draw(&mut model, (120, 40)));
         keys(&mut model, "jk");
         // If the event at the cursor has no node, the selected node may differ.

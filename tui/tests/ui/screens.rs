@@ -126,7 +126,7 @@ fn every_theme_draws_the_same_signs() {
     let mut model = at("27");
     let first = screen(&mut model, FULL);
     for _ in ThemeName::ALL {
-        keys(&mut model, "t<Esc>");
+        keys(&mut model, "t");
         model.status = None;
         assert_eq!(screen(&mut model, FULL), first);
     }

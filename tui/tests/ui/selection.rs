@@ -19,6 +19,7 @@ use ratatui::style::Modifier;
 
 use super::free_play::assert_shows;
 use super::runs::Memory;
+use super::story_room::read_until;
 use super::story_screen::line_with;
 use super::support::live::{make_all, opened, status};
 use super::support::screens::{draw, keys, screen};
@@ -37,8 +38,7 @@ fn experiment(name: &str) -> Model {
 /// Raft at the headline of its first election.
 fn election() -> Model {
     let mut model = experiment("raft");
-    keys(&mut model, "<Enter>");
-    assert_shows(&mut model, &["wins term 1"]);
+    read_until(&mut model, "wins term 1");
     model
 }
 

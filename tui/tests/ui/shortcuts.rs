@@ -54,7 +54,7 @@ fn the_fault_menu_has_letters_and_leaves_the_leader_visible() {
     keys(model, "g200ms<Enter>i");
     let shown = screen(model, (80, 24));
     assert!(
-        shown.lines().any(|line| line.starts_with("│n5") && line.contains("leader")),
+        shown.lines().any(|line| line.starts_with(" n5") && line.contains("LEADER")),
         "{shown}"
     );
     let shown = screen(model, (80, 50));
@@ -83,7 +83,7 @@ fn a_wide_screen_draws_messages_in_flight_and_the_sides_of_a_partition() {
     assert!(has_wall(&shown), "{shown}");
     keys(model, "P");
     let shown = screen(model, (140, 40));
-    assert!(shown.contains("╳ partition ╳") && shown.contains("▶ Prepare"), "{shown}");
+    assert!(shown.contains("╳ partition ╳") && shown.contains("Prepare under way"), "{shown}");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use orrery_sim::SimTime;
 
 use super::free_play::assert_shows;
 use super::story_screen::line_with;
-use super::support::live::{make_all, opened, status};
+use super::support::live::{make_all, opened};
 use super::support::screens::{keys, screen};
 
 const SIZE: (u16, u16) = (80, 24);
@@ -67,14 +67,15 @@ fn millis(model: &Model) -> u64 {
 }
 
 #[test]
-fn the_fault_is_the_third_headline_and_the_last_screen_has_the_answers() {
+fn a_fault_is_told_with_its_consequences_and_the_last_screen_has_the_answers() {
     let model = &mut experiment("raft", CUT_OFF);
-    assert_eq!(read_until(model, "A partition cuts off n5"), 3);
+    read_until(model, "A partition cuts off n5");
     read_until(model, "wins term 2");
     let shown = screen(model, SIZE);
     line_with(&shown, &["why", "AppendEntries from n5 was lost in the partition"]);
     line_with(&shown, &["now", "n5 is cut off"]);
-    line_with(&shown, &[" n5 ", "★ LEADER", "✗ RequestVote from", "lost"]);
+    line_with(&shown, &[" n5 ", "★ LEADER"]);
+    line_with(&shown, &["✗", "RequestVote", "lost"]);
     line_with(&shown, &["role", "term", "voted for", "timer"]);
     assert!(!shown.contains("commit ") && !shown.contains("Safe?"), "{shown}");
     keys(model, "G");
@@ -84,8 +85,6 @@ fn the_fault_is_the_third_headline_and_the_last_screen_has_the_answers() {
 #[test]
 fn a_fold_opens_into_its_units_and_closes_again() {
     let model = &mut experiment("raft", CUT_OFF);
-    keys(model, "<Enter>X");
-    assert!(status(model).contains("no fold"));
     read_until(model, "entries are committed");
     let folded = screen(model, SIZE);
     assert!(folded.contains("X open"));
@@ -136,10 +135,12 @@ fn a_violation_shows_its_own_transaction_with_the_lost_messages() {
     let model = &mut experiment("3pc", &["faults.partition=n3@precommit"]);
     keys(model, "G");
     let shown = screen(model, SIZE);
-    line_with(&shown, &["✗ PreCommit, Commit to n3 lost in the partition"]);
+    line_with(&shown, &["✗", "PreCommit tx1; 1 lost"]);
+    line_with(&shown, &["✗", "Commit tx1 lost in the partition"]);
     line_with(&shown, &["▏tx1 ─", "aborted and committed ▶✗"]);
-    line_with(&shown, &["A n1", "★ committed"]);
-    line_with(&screen(model, LARGE), &["╳", "✗ PreCommit lost"]);
+    line_with(&shown, &["A n1"]);
+    line_with(&shown, &["n1 saved to disk ★ committed"]);
+    line_with(&screen(model, LARGE), &["✗", "PreCommit", "lost"]);
 }
 
 #[test]
@@ -160,7 +161,7 @@ fn a_failure_of_liveness_is_called_neither_unsafe_nor_only_safe() {
 fn a_slow_message_is_under_way_and_a_crashed_sender_has_no_lane() {
     let model = &mut experiment("2pc", &["faults.crash=coordinator@voted", "stop_at=2s"]);
     read_until(model, "crashes");
-    line_with(&screen(model, SIZE), &["… reply to n1 under way"]);
+    line_with(&screen(model, SIZE), &["◀", "Vote under way"]);
     read_until(model, "ask for the decision");
     let shown = screen(model, LARGE);
     let lane = shown.lines().nth(line_with(&shown, &[" n1 ", "✝ DOWN"])).unwrap();

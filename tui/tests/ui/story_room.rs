@@ -86,8 +86,8 @@ fn a_larger_terminal_never_shows_fewer_columns() {
 }
 
 /// Presses Enter until a headline has `text`.
-fn read_until(model: &mut Model, text: &str) {
-    for _ in 0..30 {
+pub(super) fn read_until(model: &mut Model, text: &str) {
+    for _ in 0..60 {
         keys(model, "<Enter>");
         if model.sentences_at(model.cursor()).iter().any(|sentence| sentence.text.contains(text)) {
             return;

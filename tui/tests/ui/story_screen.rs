@@ -7,6 +7,7 @@ use orrery::internal::ui::model::{Model, Settings};
 use orrery_scenarios::{Scenario, registry};
 
 use super::free_play::assert_shows;
+use super::story_room::read_until;
 use super::story_view::story;
 use super::support::live::make_all;
 use super::support::screens::{draw, keys, screen};
@@ -89,7 +90,7 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
     );
     keys(model, "<Enter><Enter>");
     assert_shows(model, &["n2 is cut off", "The clock of n2 stops"]);
-    keys(model, "<Enter>");
+    read_until(model, "wins term 1");
     let shown = screen(model, SIZE);
     let wall = line_with(&shown, &["╳ partition ╳"]);
     assert!(line_with(&shown, &[" n3  "]) < wall, "{shown}");
@@ -134,7 +135,7 @@ fn the_header_changes_at_the_violation_and_both_facts_are_marked() {
         }
         keys(model, "k");
         let shown = screen(model, (160, 24));
-        assert!(shown.contains("✓ Safe so far") && !shown.contains(rule), "{shown}");
+        assert!(shown.contains("✓ Safe so far") && !shown.contains("Violated"), "{shown}");
         keys(model, "<Tab>");
         assert!(!screen(model, (160, 24)).contains("unexpected"));
     }

@@ -147,7 +147,10 @@ fn check_cause(model: &Model, buffer: &Buffer) -> Checked {
     }
     let drawn = drawn.iter().find(|drawn| drawn.address == message);
     let drawn = drawn.ok_or_else(|| format!("the cause {} {message} is not drawn", sent.kind))?;
-    let words: String = drawn.cells.iter().map(|cell| buffer[*cell].symbol()).collect();
+    let mut words: String = drawn.cells.iter().map(|cell| buffer[*cell].symbol()).collect();
+    // Wires can share a label, so a line below them names the cause.
+    let way = format!("▸ {} → {} ", message.from, message.to);
+    words.extend(text(buffer).lines().filter(|line| drawn.tip.is_some() && line.contains(&way)));
     let label = row.payload.as_deref().unwrap_or(&sent.kind);
     let name_in_label = label.split([' ', '(', ',']).next().unwrap_or_default();
     require(words.contains(&sent.kind) || words.contains(name_in_label), || {

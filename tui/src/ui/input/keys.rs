@@ -375,7 +375,7 @@ pub static KEYS: &[Binding] = &[
         "write the run as a picture, a page, a trace ...",
     ),
     bind(PROGRAM, &[Char('?')], A::Help, Silent, "show or hide this help"),
-    bind(PROGRAM, &[Char('y')], A::Copy, Silent, "share: copy a command that opens this moment"),
+    bind(PROGRAM, &[Char('y')], A::Copy, Silent, "share: copy a command, as a link to this moment"),
     bind(PROGRAM, &[Char('t')], A::Theme, Silent, "the next set of colours"),
     bind(
         PROGRAM,

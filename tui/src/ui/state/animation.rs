@@ -232,10 +232,10 @@ impl Model {
         }
     }
 
-    /// Plays the story for one tick. Returns false if single events must play: the user steps through them, no sentence
+    /// Plays the story for one tick. Returns false if single events must play: the details show each of them, no sentence
     /// follows, or there are breakpoints.
     pub(super) fn play_story(&mut self) -> bool {
-        if self.drawing.is_stepping || self.watches.stops.iter().any(|stop| stop.is_on) {
+        if self.has_details || self.watches.stops.iter().any(|stop| stop.is_on) {
             return false;
         }
         if self.animation.pause > 0 {

@@ -65,9 +65,10 @@ pub(super) fn plain_row(model: &Model, row: &Row, theme: &Theme, is_far: bool) -
         return theme.line(Tone::Fault, words);
     }
     let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
-    // A note such as `BecameCandidate t1` only repeats the new role.
-    let has_new_role = row.new_role.is_some();
-    row.notes.retain(|note| is_prose(note) && !has_new_role);
+    // The label of a variant, such as `BecameCandidate t1`, only repeats the headline.
+    let is_variant =
+        |note: &NoteRow| note.printed_line.is_none() && note.text.starts_with(char::is_uppercase);
+    row.notes.retain(|note| is_prose(note) && !is_variant(note));
     if let Some(timer) = &row.timer {
         row.title = format!("timeout: {timer}");
     }

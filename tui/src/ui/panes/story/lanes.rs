@@ -243,7 +243,9 @@ impl<'a> Strip<'a> {
             return;
         }
         for column in start.min(end) + 1..start.max(end) {
-            let is_lane = self.cells.get(column).is_some_and(|(_, sign)| *sign == signs.lane);
+            // The ways of a broadcast cross the same lanes.
+            let sign = self.cells.get(column).map(|(_, sign)| *sign);
+            let is_lane = sign == Some(signs.lane) || sign == Some(signs.crossing);
             self.put(column, tone, if is_lane { signs.crossing } else { wire });
         }
         let is_right = start < end;

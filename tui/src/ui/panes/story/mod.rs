@@ -150,7 +150,8 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
 /// The timeline, if it has room beside the `needed` lines of the headline and the table.
 fn fitting_timeline(model: &Model, area: Rect, needed: usize) -> Option<Chart> {
     let is_tall = area.height >= TALL;
-    let gives_way = model.shows_details() && !is_tall && timeline_curves::height(model) == 0;
+    let is_asked_for = timeline_curves::height(model) > 0;
+    let gives_way = model.shows_details() && !is_tall && !is_asked_for;
     if area.height < USUAL || model.is_free_play() || gives_way {
         return None;
     }
@@ -161,5 +162,6 @@ fn fitting_timeline(model: &Model, area: Rect, needed: usize) -> Option<Chart> {
     let mut charts = (2..=most_lanes).rev().map(|lanes| Chart::new(model, width, lanes));
     let roomy = charts.find(|chart| chart.height() + room::DIAGRAM_HEIGHT <= free);
     let chart = roomy.unwrap_or_else(|| Chart::new(model, width, 1));
-    (chart.height() + room::DIAGRAM_HEIGHT / 2 <= free).then_some(chart)
+    let has_room = chart.height() + room::DIAGRAM_HEIGHT / 2 <= free;
+    if has_room || is_asked_for { Some(chart) } else { None }
 }
