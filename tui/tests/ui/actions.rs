@@ -218,7 +218,8 @@ fn the_palette_goes_to_a_time_and_says_when_it_finds_nothing() {
 #[test]
 fn no_key_is_without_an_answer() {
     // `1` asks for the screen that is already there.
-    let bindings = KEYS.iter().filter(|it| it.context == Context::Run && it.action != Action::Picture);
+    let bindings =
+        KEYS.iter().filter(|it| it.context == Context::Run && it.action != Action::Picture);
     let mut unanswered = vec![];
     for binding in bindings {
         for place in ["P", "PG"] {

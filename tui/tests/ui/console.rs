@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::io;
 
+use crate::ui::support::live::make_all;
 use crate::ui::support::screens::{keys, open, screen, text};
 use crate::ui::support::session::split_brain;
 use orrery::internal::ui::app::{Console, Input, drive};
@@ -103,6 +104,7 @@ fn what_concerns_the_terminal_is_handed_on() {
     let inputs = [key('y'), Input::Suspend, Input::Key(Key::Ctrl('z')), Input::Key(Key::Ctrl('l'))];
     let mut console = Playback::of(&[&[key(' ')], &inputs, &[key('q')]]);
     let mut model = open(split_brain());
+    make_all(&mut model);
     drive(&mut model, &mut console).unwrap();
     assert!(matches!(console.done[0], Command::Copy(_)));
     assert_eq!(console.done[1..], [Command::Suspend, Command::Suspend, Command::Redraw]);

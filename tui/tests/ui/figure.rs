@@ -76,10 +76,7 @@ fn the_projector_and_the_page_show_a_note_at_its_event() {
     let mut model = opened("raft/figure-8", &[], 107);
     keys(&mut model, "\"ask the class<Enter>P");
     let shown = screen(&mut model, SIZES[0]);
-    assert!(
-        shown.contains("your note   ask the class") && !shown.contains("4 Event"),
-        "{shown}"
-    );
+    assert!(shown.contains("your note   ask the class") && !shown.contains("4 Event"), "{shown}");
     keys(&mut model, "j");
     let shown = screen(&mut model, SIZES[0]);
     assert!(shown.contains("The entry of term 2") && !shown.contains("your note"), "{shown}");
@@ -99,7 +96,7 @@ fn a_statistic_over_time_ends_with_the_value_of_the_report() {
     keys(&mut model, "S");
     choose(&mut model, "forced_writes");
     let writes = model.session().report().stats["forced_writes"].value;
-    assert!(screen(&mut model, SIZES[0]).contains(&format!("forced_writes: {writes} ")));
+    assert!(screen(&mut model, SIZES[0]).contains(&format!("forced_writes: {writes}\n")));
 }
 
 #[test]

@@ -148,6 +148,7 @@ fn chord_opens_on_its_ring_and_follows_one_look_up() {
 fn regions_have_a_line_each() {
     let model = &mut opened("store/hospital", &["residency=false"], &[]);
     keys(model, "P");
+    make_all(model);
     assert_shows(model, &["eu  ○ n1  ○ n3", "us  ○ n2  ○ n4", "data residency: off"]);
 }
 

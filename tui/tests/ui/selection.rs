@@ -97,7 +97,7 @@ fn the_help_begins_with_one_page_and_the_palette_lists_every_key() {
     let model = &mut election();
     for _details in ["hidden", "shown"] {
         keys(model, "?");
-        assert_shows(model, &["Eight keys", "undo the last change", "every command"]);
+        assert_shows(model, &["Watch the run", "undo the last change", "every command"]);
         keys(model, "<Esc>P");
     }
     keys(model, ":");
@@ -227,7 +227,7 @@ fn reading_shows_all_fields_and_changes_nothing() {
     select(model, &["RequestVoteResponse", "yes"]);
     let before = screen(model, SMALL);
     keys(model, "v");
-    assert_shows(model, &["RequestVoteResponse yes, t1", "granted: true", "arrived"]);
+    assert_shows(model, &["RequestVoteResponse yes, t1", "vote_granted true", "handled"]);
     assert!(!screen(model, SMALL).contains(['{', '}']));
     keys(model, "<Esc>");
     assert_eq!(screen(model, SMALL), before);

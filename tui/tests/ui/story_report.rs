@@ -89,7 +89,7 @@ fn a_fold_opens_into_its_units_and_closes_again() {
     let folded = screen(model, SIZE);
     assert!(folded.contains("X open"));
     keys(model, "X<Enter>");
-    assert_shows(model, &["n5's entry 2 is committed", "X fold"]);
+    assert_shows(model, &["n5's entry 4 is committed", "X fold"]);
     keys(model, "X");
     assert_eq!(screen(model, SIZE), folded);
 }

@@ -189,8 +189,10 @@ fn the_exported_animation_hides_a_sentence_until_its_turn() {
 #[test]
 fn a_protocol_without_sentences_is_told_by_its_report() {
     let model = &mut story("election/bully-chaos", &[]);
+    let start = model.cursor();
     keys(model, "<Enter>");
-    let headline = &model.walkthrough().unwrap().headlines()[0];
+    let headlines = model.walkthrough().unwrap().headlines();
+    let headline = headlines.iter().find(|headline| headline.event > start).unwrap();
     assert_eq!(model.cursor(), headline.event);
     let text = headline.text.clone();
     assert_shows(model, &[&text[..20]]);

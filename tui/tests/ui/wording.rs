@@ -42,7 +42,7 @@ fn breakpoints_accept_the_words_of_the_screen() {
 fn a_crash_is_no_restart() {
     let mut model = made("raft/figure-8", 8, &[]);
     keys(&mut model, "g44<Enter>2z");
-    assert!(screen(&mut model, (80, 24)).contains("n1: down "));
+    assert!(screen(&mut model, (80, 24)).contains("n1: down;"));
     keys(&mut model, "g76<Enter>");
     assert!(screen(&mut model, (80, 24)).contains("restarted once"));
 }

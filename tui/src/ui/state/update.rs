@@ -400,6 +400,10 @@ fn tick(model: &mut Model) -> Option<Command> {
     let known = model.watches.known_to().max(here);
     let target = model.past_silence(here + saved / 1_000).min(model.last()).min(known);
     if target == here {
+        // A hidden run only turns out to be over after its last event was played.
+        if here == model.last() && model.session().is_complete() {
+            model.play.is_on = false;
+        }
         return None;
     }
     let broken = model.index().violation().filter(|event| here < *event && *event <= target);

@@ -95,7 +95,10 @@ impl Model {
         if self.violation_event() == Some(event) && walkthrough.violated().is_some() {
             return walkthrough.violated();
         }
-        let of_headline = self.headlines_at(event).filter_map(|headline| headline.unit).last();
+        // One event can win an election and begin an entry. The votes explain more than the first messages of the entry.
+        let of_headlines = self.headlines_at(event).filter_map(|headline| headline.unit);
+        let of_headline =
+            of_headlines.max_by_key(|index| outcome_event(&walkthrough.units()[*index]) == event);
         let (latest_step, of_latest_step) = walkthrough.last_step(event)?;
         let index = of_headline.unwrap_or(of_latest_step);
         let unit = &walkthrough.units()[index];
