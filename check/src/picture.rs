@@ -38,7 +38,7 @@ pub use crate::evidence::Around;
 pub use crate::interval::{Band, BandKind};
 
 /// The largest number of operations in a picture. Of a longer history, the first ones are shown.
-const MOST: usize = 400;
+const MAX_OPERATIONS: usize = 400;
 
 /// The picture of a history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -92,11 +92,13 @@ impl Picture {
             return Self::of(explanation);
         }
         let mut operations = operations.fuse();
-        let shown: Vec<WindowOperation> = operations.by_ref().take(MOST).collect();
+        let shown: Vec<WindowOperation> = operations.by_ref().take(MAX_OPERATIONS).collect();
         let more = operations.count();
         let mut notes = Vec::new();
         if more > 0 {
-            notes.push(format!("The first {MOST} operations are shown; {more} more follow."));
+            notes.push(format!(
+                "The first {MAX_OPERATIONS} operations are shown; {more} more follow."
+            ));
         }
         let order = match finding {
             Finding::Holds(
@@ -146,7 +148,7 @@ impl Picture {
     ) {
         let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
         let mut states = BTreeMap::new();
-        for &id in order.iter().take(MOST) {
+        for &id in order.iter().take(MAX_OPERATIONS) {
             let Some(operation) = history.operation(id) else { return };
             let key = model.key(&operation.input).filter(|_| is_by_key);
             let state = states.entry(key).or_insert_with(|| model.initial());

@@ -7,7 +7,7 @@ use crate::pieces::Pieces;
 use crate::table::{Id, Table};
 
 /// Each block of states has a list for each shard, so more shards gain little.
-const MOST: usize = 16;
+const MAX_SHARDS: usize = 16;
 
 /// The states whose fingerprints are in one range. No two shards share a cache line.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub(crate) struct Shards(Vec<Mutex<Shard>>);
 impl Shards {
     pub(crate) fn new(threads: usize) -> Self {
         let shard = |_| Mutex::new(Shard { table: Table::new(), ids: Pieces::new() });
-        Self((0..threads.min(MOST)).map(shard).collect())
+        Self((0..threads.min(MAX_SHARDS)).map(shard).collect())
     }
 
     pub(crate) const fn len(&self) -> usize {

@@ -13,7 +13,7 @@ use super::shrink::{Shrunk, seen_by};
 use super::visibility::{Facts, Visibility};
 
 /// Larger windows are not trimmed, since nobody reads them.
-const MOST: usize = 100;
+const MAX_OPERATIONS: usize = 100;
 
 /// In windows with more operations than this, only those that have a twin are tried, many at once.
 const FEW: usize = 24;
@@ -25,7 +25,7 @@ const UNORDERED: u64 = 2_000;
 /// remain.
 pub(super) fn trim<M: Model>(model: &M, shrunk: &mut Shrunk<'_, M>, inquiry: &Inquiry<'_, M>) {
     let operations = shrunk.window.operations();
-    if operations.len() > MOST {
+    if operations.len() > MAX_OPERATIONS {
         return;
     }
     let facts = Facts::of_order(model, &operations, inquiry.consistency);

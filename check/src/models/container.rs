@@ -274,7 +274,7 @@ pub(super) fn describe_action<V: Debug>(
 }
 
 /// How many operations may be examined to determine what takes of unknown outcome took.
-const MOST: usize = 2_000_000;
+const MAX_EXAMINED: usize = 2_000_000;
 
 /// Returns the verdict of `decide` on the calls, or `None` if something is drained. `order` is the
 /// order of the container, if it has one.
@@ -313,7 +313,7 @@ pub(super) fn decided<'a, V: Ord>(
             take(lost, &mut steps);
         }
     }
-    for _ in 0..=MOST / (steps.len() + 1) {
+    for _ in 0..=MAX_EXAMINED / (steps.len() + 1) {
         let contradiction = match decide(&steps)? {
             Shortcut::Contradiction(calls) if !is_all_known => calls,
             other => return Some(other),

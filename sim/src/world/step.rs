@@ -171,7 +171,7 @@ pub struct ActionOutcome {
 }
 
 impl ActionOutcome {
-    /// The kind of its action. `None` for an upgrade or a rollback, and if it only tells a node that a connection was made or broken.
+    /// The kind of its action. `None` if it only tells a node that a connection was made or broken.
     pub fn kind(&self) -> Option<ActionKind> {
         ActionKind::of_word(self.word)
     }

@@ -4,11 +4,11 @@ use crate::support::suggest::closest;
 use crate::support::text::and_more;
 
 /// The most names in an error.
-const MOST: usize = 5;
+const MAX_NAMES: usize = 5;
 
 /// Lists at most five of `names`: those that resemble `word`, and then the first of the others.
 pub fn nearest_names(word: &str, names: &[&str]) -> String {
-    if names.len() <= MOST {
+    if names.len() <= MAX_NAMES {
         return names.join(", ");
     }
     let word = word.to_lowercase();
@@ -18,5 +18,5 @@ pub fn nearest_names(word: &str, names: &[&str]) -> String {
         let overlaps = name.contains(&word) || word.contains(&name);
         !overlaps && closest(&word, [&name]).is_none()
     });
-    and_more(names.iter(), MOST)
+    and_more(names.iter(), MAX_NAMES)
 }

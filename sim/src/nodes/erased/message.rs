@@ -135,10 +135,10 @@ impl Serialize for AnyMessage {
 pub(crate) struct EnvelopePool(Vec<Box<dyn Envelope>>);
 
 impl EnvelopePool {
-    const KEPT_AT_MOST: usize = 512;
+    const MAX_KEPT: usize = 512;
 
     pub(crate) fn preallocated() -> Self {
-        Self(Vec::with_capacity(Self::KEPT_AT_MOST))
+        Self(Vec::with_capacity(Self::MAX_KEPT))
     }
 
     #[inline]

@@ -48,9 +48,9 @@ struct Interned {
 /// The interned names of all protocols, by the position of their variant. No run can tell whether a name is among them.
 static INTERNED: [OnceLock<Box<Interned>>; 32] = [const { OnceLock::new() }; 32];
 /// Bounds each list, because a timer can have data that it does not serialize.
-const INTERNED_AT_MOST: usize = 64;
+const MAX_INTERNED: usize = 64;
 /// How many names with data a node keeps for reuse.
-const USED_AT_MOST: usize = 8;
+const MAX_USED: usize = 8;
 
 impl AnyTimer {
     /// Wraps a timer of a protocol.
@@ -63,7 +63,7 @@ impl AnyTimer {
     pub(super) fn reused<T: Data + Ord>(timer: T, used: &mut Vec<Self>) -> Self {
         if size_of(&timer) <= 1 {
             let mut place = &INTERNED[Kind::of(&timer).index as usize % INTERNED.len()];
-            for _ in 0..INTERNED_AT_MOST {
+            for _ in 0..MAX_INTERNED {
                 let known = match place.get() {
                     Some(known) => known,
                     None => intern(place, Box::new(timer.clone())),
@@ -82,7 +82,7 @@ impl AnyTimer {
         if let Some(known) = used.iter().rfind(|known| *known.get::<T>() == timer) {
             return known.clone();
         }
-        if used.len() == USED_AT_MOST {
+        if used.len() == MAX_USED {
             used.remove(0);
         }
         let new = Self::new(timer);
