@@ -6,7 +6,9 @@
 //! the plural.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{
+    Fact, FactKind, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep,
+};
 
 use crate::shared::bank::TxId;
 
@@ -91,6 +93,9 @@ static BLOCKED: UnitStep = UnitStep::new("blocked")
     .says("{who} [asks|ask] for the decision on {unit}")
     .waits_for("the decision")
     .counted_as("kept a participant asking");
+static IN_DOUBT: UnitStep = UnitStep::new("in doubt").says(
+    "{who} [is|are] in doubt about {unit}: [its log has|their logs have] a yes, but no decision",
+);
 static TAKEOVER: UnitStep = UnitStep::new("takeover")
     .says("{who} [takes|take] over {unit}")
     .waits_for("the states of the others")
@@ -116,6 +121,10 @@ fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
             return Some(LOGGED.of(key(*tx)));
         }
         _ => {}
+    }
+    if matches!(fact.kind, FactKind::Restarted) {
+        let bank = fact.state::<Site>()?.participant.as_ref()?;
+        return Some(IN_DOUBT.of(key(*bank.prepared.keys().next()?)));
     }
     if let Some(message) = fact.sent() {
         return match message {

@@ -97,11 +97,15 @@ fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
     let is_leader = fact.state().is_some_and(Server::is_leader);
     if let Some(Record::Append { index, entry }) = fact.appended() {
         let key = Key::group(entry.term.0).at(index.0);
-        return Some(match &entry.payload {
-            _ if !is_leader => COPIED.of(key),
-            Payload::Command(command) => APPENDED.of(key).text(command.phrase()),
-            Payload::Configuration(_) => APPENDED.of(key).text("a configuration"),
-        });
+        if !is_leader {
+            return Some(COPIED.of(key));
+        }
+        let content = match &entry.payload {
+            Payload::Command(command) => command.phrase(),
+            Payload::Configuration(_) => String::from("a configuration"),
+        };
+        // Entries of two terms differ, even if their commands are the same.
+        return Some(APPENDED.of(key).text(format!("{content} with term {}", entry.term.0)));
     }
     match fact.note()? {
         Note::Truncated { from } => Some(DELETED.of(Key::group(0).at(from.0))),

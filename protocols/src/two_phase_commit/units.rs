@@ -40,6 +40,8 @@ static REFUSED: UnitStep =
 static BLOCKED: UnitStep = UnitStep::new("blocked")
     .says("{who} [asks|ask] the others for the decision")
     .waits_for("the decision");
+static IN_DOUBT: UnitStep = UnitStep::new("in doubt")
+    .says("{who} [is|are] in doubt: [its log has|their logs have] a yes, but no decision");
 static ABORTED: UnitStep =
     UnitStep::new("aborted").says("{who} [aborts|abort]").fails("is aborted");
 static COMMITTED: UnitStep =
@@ -57,6 +59,7 @@ fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
     }
     let step = match (fact.kind, fact.sent()) {
         (FactKind::Became("initial"), _) => &READY,
+        (FactKind::Restarted, _) if fact.state::<Site>()?.state == State::Uncertain => &IN_DOUBT,
         (FactKind::Became("aborted"), _) => &ABORTED,
         (FactKind::Became("committed"), _) => &COMMITTED,
         (_, Some(Message::VoteReq)) => &PREPARE,

@@ -1,10 +1,13 @@
 //! The story view of an experiment: the lines of its report, its timeline, the messages of a unit, and an epidemic.
 
+use std::collections::BTreeSet;
+
 use orrery::internal::ui::action::Action;
 use orrery::internal::ui::app::App as _;
 use orrery::internal::ui::model::Model;
 use orrery::internal::ui::mouse::{Gesture, Mouse};
 use orrery::internal::ui::theme::ThemeName;
+use orrery_harness::timeline::TrackKind;
 use orrery_sim::SimTime;
 
 use super::free_play::assert_shows;
@@ -64,6 +67,67 @@ fn enter_walks_through_the_first_transaction_that_the_users_fault_has_hurt() {
 
 fn millis(model: &Model) -> u64 {
     model.session().view().time.as_nanos() / 1_000_000
+}
+
+#[test]
+fn enter_teaches_the_normal_case_first_and_announces_its_jump() {
+    let normal_cases: [(&str, &[&str]); 6] = [
+        (
+            "raft",
+            &[
+                "asks for votes",
+                "vote for n5",
+                "wins",
+                "appends the request",
+                "copy entry 2",
+                "commits entry 2",
+                "commit entry 2",
+            ],
+        ),
+        (
+            "multi-paxos",
+            &[
+                "asks for promises",
+                "promise to",
+                "leads",
+                "proposes the request",
+                "accept",
+                "is chosen",
+            ],
+        ),
+        ("paxos", &["Phase 1", "promise to", "Phase 2", "is chosen", "learn"]),
+        ("2pc", &["to vote on tx1", "vote yes", "decides to commit", "commit tx1"]),
+        ("vr", &["sends the request", "PrepareOk", "commits entry 1", "execute entry 1"]),
+        ("chain", &["The head n2 stores", "n3 stores", "The tail n4"]),
+    ];
+    for (name, steps) in normal_cases {
+        let model = &mut experiment(name, &["stop_at=1500ms"]);
+        for step in steps {
+            read_until(model, step);
+        }
+        assert!(millis(model) < 700, "{name}");
+        // The next ballots of Paxos are few, and have steps of their own.
+        let announcement = model.sentences_at(model.cursor()).pop().unwrap().text;
+        assert!(name == "paxos" || announcement.starts_with("The next Enter skips"), "{name}");
+    }
+}
+
+#[test]
+fn enter_shows_what_a_partition_and_its_end_do_to_a_log() {
+    let model = &mut experiment("raft", CUT_OFF);
+    for words in [
+        "A partition cuts off n5",
+        "asks for votes in term 2",
+        "n5's entry 5 is never committed",
+        "wins term 2",
+        "The partition heals",
+        "n5's entry 5 is replaced",
+    ] {
+        read_until(model, words);
+    }
+    assert!(
+        model.sentences_at(model.cursor()).iter().any(|it| it.text.starts_with("n5 catches up"))
+    );
 }
 
 #[test]
@@ -209,6 +273,62 @@ fn every_screen_of_an_experiment_fits_any_size_and_keeps_to_ascii() {
             }
         }
     }
+}
+
+/// An experiment at the last event of a millisecond.
+fn experiment_at(name: &str, set: &[&str], millis: u64) -> Model {
+    let mut model = experiment(name, set);
+    model.go(model.session().last_by(SimTime::from_nanos(millis * 1_000_000)));
+    model
+}
+
+#[test]
+fn a_short_log_is_drawn_only_as_far_as_it_reaches() {
+    let set = ["nodes=3", "faults.crash=primary@2s", "stop_at=4s"];
+    let model = &mut experiment_at("vr", &set, 3_980);
+    for size in [SIZE, (120, 36)] {
+        let shown = screen(model, size);
+        let line = |words: &[&str]| shown.lines().nth(line_with(&shown, words)).unwrap();
+        let heading = line(&["role", "log"]);
+        let row: Vec<char> = line(&["n1", "DOWN"]).chars().collect();
+        let start = row.iter().rposition(|it| *it == '[').unwrap();
+        let above: String = heading.chars().skip(start).collect();
+        assert!(above.split_whitespace().next().unwrap().ends_with("30"), "{shown}");
+    }
+}
+
+#[test]
+fn one_command_looks_the_same_in_two_ballots() {
+    let set = ["faults.pause=leader@2s", "stop_at=2500ms"];
+    let model = &mut experiment_at("multi-paxos", &set, 2_224);
+    let figure = model.session().figure();
+    let last_boxes = figure.nodes.iter().map(|node| node.sketch.strips[0].slots.last());
+    let cells: BTreeSet<_> = last_boxes.flatten().flatten().map(|slot| &slot.cell).collect();
+    assert_eq!(cells.len(), 1, "{cells:?}");
+    let rounds: BTreeSet<_> =
+        figure.nodes.iter().filter_map(|it| it.sketch.details.get(&16)).collect();
+    assert_eq!(Vec::from_iter(rounds), ["r1", "r2"]);
+    assert!(!screen(model, LARGE).contains("differ"));
+}
+
+#[test]
+fn a_no_op_has_its_label_at_each_server() {
+    let set = ["clients=0", "faults.partition=leader@500ms", "stop_at=1s"];
+    let figure = experiment_at("raft", &set, 1_000).session().figure();
+    let labels =
+        |index| figure.nodes.iter().filter(|it| it.sketch.details.contains_key(&index)).count();
+    assert_eq!([labels(1), labels(2)], [5, 4]);
+}
+
+#[test]
+fn only_rivals_for_one_role_share_a_track() {
+    let bars = |name, set| {
+        let timeline = experiment(name, set).timeline();
+        let tracks = timeline.tracks.iter().filter(|track| track.kind == TrackKind::Leaders);
+        tracks.map(|track| (track.label, track.bars.len())).collect::<Vec<_>>()
+    };
+    assert_eq!(bars("chain", &["stop_at=500ms"][..]), [("head", 1), ("master", 1)]);
+    assert_eq!(bars("raft", CUT_OFF), [("leader", 2)]);
 }
 
 /// The bars come from the events of faults, and the view from the world.

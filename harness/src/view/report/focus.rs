@@ -183,19 +183,22 @@ impl<'a> Run<'a> {
     /// That is the first success, unless a client has begun one soon after: Raft's entry 1 is a no-op, and entry 2 is a request.
     pub(super) fn examples<'u>(&self, units: &'u [Unit<'a>]) -> Vec<&'u Unit<'a>> {
         let causality = &self.log.causality;
-        let is_requested = |unit: &&Unit<'_>| {
-            matches!(causality.trigger(causality.origin(unit.first().event)), Trigger::Request(_))
-        };
         let example_of = |kind: &UnitKind| {
             let mut successes = units.iter().filter(|unit| {
                 unit.kind.noun == kind.noun
                     && unit.is_success()
                     && causality.covers(unit.first().event)
             });
-            let requested = successes.clone().take(TYPICAL_AMONG).find(is_requested);
+            let requested = successes.clone().take(TYPICAL_AMONG).find(|it| self.is_requested(it));
             requested.filter(|_| kind.purpose == Purpose::Log).or_else(|| successes.next())
         };
         self.log.kinds.iter().filter_map(example_of).collect()
+    }
+
+    /// Whether a client's request has begun a unit.
+    fn is_requested(&self, unit: &Unit<'_>) -> bool {
+        let causality = &self.log.causality;
+        matches!(causality.trigger(causality.origin(unit.first().event)), Trigger::Request(_))
     }
 
     /// Whether the steps of a unit say more than its fold, and the run has kept the messages that explain them.

@@ -60,39 +60,31 @@ impl Line {
     }
 }
 
-/// Puts lines in the order of a report.
+/// Puts lines in the order of their beginnings.
 pub(super) fn sort(lines: &mut [Line]) {
-    lines.sort_by_key(|line| (line.event, line.rank));
+    lines.sort_by_key(|line| (line.times.map(|[from, _]| from), line.event, line.rank));
 }
 
-/// Moves each fold that lasts beyond a fault below it to the time at which the fold ends. The lines must be sorted.
+/// Moves a fold to the time at which it ends, if it would anticipate a line below it. The lines must be sorted.
 ///
 /// "tx1 is aborted: its vote was lost in the partition" begins at 0.12s, and the partition at 0.15s. At its beginning, the line would
-/// give the effect before the cause.
+/// give the effect before the cause. Likewise, "11 more ballots choose blue" may not stand above the step that first chooses blue.
 pub(super) fn sink_folds(lines: &mut Vec<Line>, is_fold: impl Fn(&Line) -> bool) {
-    let mut sinking = vec![];
-    let mut next_fault: Option<SimTime> = None;
-    for index in (0..lines.len()).rev() {
-        let line = &lines[index];
-        let Some([from, until]) = line.times else { continue };
-        if line.rank == Rank::Fault {
-            next_fault = Some(from);
-        } else if is_fold(line) && next_fault.is_some_and(|fault| fault < until) {
-            sinking.push((until, lines.remove(index)));
-        }
-    }
-    sinking.reverse();
-    sinking.sort_by_key(|(until, _)| *until);
-    for (until, fold) in sinking {
-        // Another fold is earlier if it ends earlier, and any other line if it begins earlier.
-        let is_earlier = |line: &Line| {
-            let Some([begins, ends]) = line.times else { return false };
-            let time = if is_fold(line) { ends } else { begins };
-            line.event != END_OF_RUN && time <= until
+    let noun = |line: &Line| line.units.first().map(|(noun, _)| *noun);
+    let mut placed = vec![];
+    for (index, line) in lines.iter().enumerate() {
+        let [from, until] = line.times.unwrap_or_default();
+        let is_anticipated = |below: &Line| {
+            let is_related = below.rank == Rank::Fault
+                || (below.rank == Rank::Step && noun(below) == noun(line));
+            is_related && below.times.is_some_and(|[begins, _]| begins < until)
         };
-        let index = lines.iter().rposition(is_earlier).map_or(0, |last| last + 1);
-        lines.insert(index, fold);
+        let sinks = is_fold(line) && lines[index + 1..].iter().any(is_anticipated);
+        let time = if sinks { until } else { from };
+        placed.push(((line.event == END_OF_RUN, time, sinks), line.clone()));
     }
+    placed.sort_by_key(|(place, _)| *place);
+    *lines = placed.into_iter().map(|(_, line)| line).collect();
 }
 
 /// Whether the report has mentioned units of a fold's kind and outcome before the fold.

@@ -5,7 +5,8 @@
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
 //! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the report fits.
-//!    `rounds` tells the first rounds of a textbook's algorithm in full. `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
+//!    `rounds` tells the first rounds of a textbook's algorithm in full.
+//!    `background`, `bugs`, `roles`, `recovery` and `log_recovery` add the lines that are about no single unit.
 //! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
 //!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
 //! 6. `results` adds the protocol's own sentences about its main result. `harm` lets a run go on that has ended at an inner invariant.
@@ -28,6 +29,7 @@ pub(crate) mod harm;
 mod hurt;
 pub(crate) mod lines;
 mod log;
+mod log_recovery;
 mod news;
 pub mod progress;
 mod recovery;

@@ -20,6 +20,7 @@ use super::focus::Counted;
 use super::lines::{self, Line, Mention};
 use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
+use crate::view::events::fault::FaultKind;
 
 /// The rows that a scenario's own sentences leave to the rest of the report, however many they are.
 const ROWS_BESIDE_NOTES: usize = 8;
@@ -106,6 +107,8 @@ struct Plan {
     /// The examples that are counted units. Only the story view has examples.
     examples: Vec<usize>,
     has_details: bool,
+    /// Whether nodes that were only cut off or paused get a line when they catch up. That takes only spare rows.
+    has_all_catch_ups: bool,
 }
 
 impl Plan {
@@ -116,6 +119,7 @@ impl Plan {
             omits_routine: false,
             examples: vec![],
             has_details: false,
+            has_all_catch_ups: false,
         }
     }
 }
@@ -134,6 +138,8 @@ struct Selection<'s, 'a> {
     fault_lines: Vec<Line>,
     /// The lines that every plan has.
     fixed_lines: Vec<Line>,
+    /// The fates of entries, and how restarted nodes catch up. With many faults, they give way before the failures lose their periods.
+    recovery_lines: Vec<Line>,
     /// The folds that earlier plans have needed, by their units and their wording.
     folds: RefCell<BTreeMap<(Vec<usize>, Mention), Line>>,
     width: usize,
@@ -179,6 +185,10 @@ pub(crate) fn lines<'a>(
             }
         }
     }
+    let fuller = Plan { has_all_catch_ups: true, ..plan.clone() };
+    if selection.fits(&fuller) {
+        plan = fuller;
+    }
     let mut lines = selection.lines(&plan);
     let duel = counted.example_of_duel();
     let has_room = selection.count_rows(&lines) + selection.count_rows(&duel) <= selection.max_rows;
@@ -223,6 +233,12 @@ impl<'s, 'a> Selection<'s, 'a> {
             answered_nouns: decisions.iter().map(|decision| decision.kind.noun).collect(),
             fault_lines: run.fault_lines(),
             fixed_lines: fixed_lines(run, all),
+            // The fold of a deleted entry already says what has become of it.
+            recovery_lines: [
+                run.fate_lines(units, |it| it.end.is_none()),
+                run.log_catch_up_lines(is_restart),
+            ]
+            .concat(),
             folds: RefCell::default(),
             width,
             max_rows,
@@ -289,6 +305,7 @@ impl<'s, 'a> Selection<'s, 'a> {
         }
         plan.focus = distinct(plan.focus.iter().chain(&plan.examples).copied());
         plan.has_details = true;
+        plan.has_all_catch_ups = plan.level < Level::Faults;
         plan.omits_routine = false;
         [uncounted, self.lines(&plan)].concat()
     }
@@ -303,11 +320,22 @@ impl<'s, 'a> Selection<'s, 'a> {
         }
         let period = |event| if plan.level < Level::Whole { run.period(event) } else { 0 };
         lines.extend(catch_up_lines(self.units, period));
+        if plan.has_details && plan.level < Level::Faults {
+            lines.extend(run.fate_lines(self.units, |entry| entry.end.is_some()));
+        }
+        if plan.level < Level::LastFault || !self.has_many_faults() {
+            lines.extend_from_slice(&self.recovery_lines);
+        }
+        if plan.has_all_catch_ups {
+            lines.extend(run.log_catch_up_lines(|repair| !is_restart(repair)));
+        }
         let focused = self.units_at(&plan.focus);
         lines.extend(run.readmission_lines(&focused, period));
         for unit in focused {
             if plan.has_details {
                 lines.extend(run.details(unit));
+            } else if unit.is_for(Purpose::Transaction) {
+                lines.extend(run.details_before_crash(unit));
             }
             for mut line in run.unnoted_steps(unit) {
                 if plan.level >= Level::Terse && unit.is_for(Purpose::Leader) {
@@ -323,7 +351,9 @@ impl<'s, 'a> Selection<'s, 'a> {
             let first = line.units.first()?;
             groups.iter().find(|group| self.units[group[0]].id() == *first)
         };
-        lines::sink_folds(&mut lines, |line| group_of(line).is_some());
+        lines::sink_folds(&mut lines, |line| {
+            group_of(line).is_some_and(|group| !self.is_lone_failure(group, line))
+        });
         for index in 0..lines.len() {
             if let Some(group) = group_of(&lines[index])
                 && self.has_predecessor(group[0], &lines[..index])
@@ -332,6 +362,16 @@ impl<'s, 'a> Selection<'s, 'a> {
             }
         }
         lines
+    }
+
+    /// Whether a fold is one failure whose causes all precede it: a leader that is already cut off appends an entry. Such a line stays at
+    /// its beginning, even if it lasts beyond the repair.
+    fn is_lone_failure(&self, group: &[usize], fold: &Line) -> bool {
+        let (&[index], Some([from, until])) = (group, fold.times) else { return false };
+        let mut during = self.run.log.faults.iter().filter(|it| (from..until).contains(&it.time));
+        self.units[index].is_attempt()
+            && !self.units[index].is_success()
+            && during.all(|fault| fault.what.kind.is_end())
     }
 
     /// Whether the lines `above`, or the scenario's sentences, are about an earlier unit with the same kind and outcome as this one.
@@ -412,6 +452,10 @@ fn is_dispensable(unit: &Unit<'_>, class: Class<'_>) -> bool {
         && class.is_routine
         && !class.is_slow
         && unit.marks.iter().all(|mark| mark.taken.step.tally.is_none())
+}
+
+const fn is_restart(repair: &FaultKind) -> bool {
+    matches!(repair, FaultKind::Restart)
 }
 
 /// The period in which a unit ends. A fold takes the units that end in one period, so that it lasts beyond no later fault.

@@ -53,6 +53,9 @@ impl Run<'_> {
 
     /// The lines of a unit's details. If no step tells that the unit has succeeded, a further line does.
     pub(super) fn details(&self, unit: &Unit<'_>) -> Vec<Line> {
+        if unit.kind.is_told_in_full {
+            return vec![];
+        }
         let mut described: Vec<&UnitStep> = vec![];
         let mut lines = vec![];
         for step in unit.marks.iter().map(|mark| mark.taken.step) {
@@ -70,6 +73,17 @@ impl Run<'_> {
         {
             lines.push(self.closing_line(unit));
         }
+        lines
+    }
+
+    /// The details that a crash follows at once. Without "n1 decides to commit", the commit after its restart comes from nowhere.
+    pub(super) fn details_before_crash(&self, unit: &Unit<'_>) -> Vec<Line> {
+        let mut lines = self.details(unit);
+        lines.retain(|line| {
+            let mut marks = unit.marks.iter().filter(|mark| mark.event == line.event);
+            !self.is_noted(line.event)
+                && marks.any(|mark| self.lives.is_down(mark.node, mark.event + 1))
+        });
         lines
     }
 
@@ -235,7 +249,8 @@ impl Run<'_> {
         self.blame_waits(unit, &[unanswered]).statuses.iter().any(|status| status.is_final())
     }
 
-    /// The message from which a participant has its outcome, if the report does not say that the sender had that outcome too.
+    /// The message from which a participant has its outcome, if it was in doubt, or if the report does not say that the sender had that
+    /// outcome too.
     ///
     /// n3 commits on a message from n1, which has aborted. The line must name that message, or the commit comes from nowhere.
     fn informant(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Informant> {
@@ -244,10 +259,23 @@ impl Run<'_> {
         }
         let message = self.log.causality.received(mark.event)?;
         let sender = message.address.from;
-        if unit.has_taken(sender, mark.taken.step) {
+        if unit.has_taken(sender, mark.taken.step) && !self.was_in_doubt(unit, mark) {
             return None;
         }
         Some(Informant { kind: message.kind, sender })
+    }
+
+    /// Whether a participant has crashed or timed out between its first step and its outcome, which is `mark`.
+    fn was_in_doubt(&self, unit: &Unit<'_>, mark: &Mark) -> bool {
+        let own = unit.marks.iter().filter(|other| other.node == mark.node);
+        own.take_while(|other| other.event < mark.event).any(|earlier| {
+            let mut transitions = self.lives.of(mark.node).iter();
+            self.timeout_before(unit, earlier).is_some()
+                || transitions.any(|change| {
+                    (earlier.event..mark.event).contains(&change.event)
+                        && self.lives.is_down(mark.node, change.event)
+                })
+        })
     }
 
     /// The line of a `group` of nodes that have taken a step in the same way. `all` are the marks of that step, with its repetitions.

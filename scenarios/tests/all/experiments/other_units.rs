@@ -145,7 +145,10 @@ impl Told {
 
 #[test]
 fn vr_tells_its_view_change_and_the_entries_of_the_old_primary() {
-    let told = Told::of(VR);
+    let mut told = Told::of(VR);
+    told.assert_line(&["2 entries of n1 are committed after all, because n2 has proposed them"]);
+    // The line about the entries of n2 counts these two.
+    told.story.retain(|row| !row.contains("after all"));
     told.assert_line(&[
         "View 1 begins with n2 as its primary, after a timeout",
         "lost in the partition",

@@ -10,6 +10,7 @@ mod events;
 mod faults;
 mod focus;
 mod folds;
+mod recovery;
 mod results;
 mod rounds;
 mod scope;
@@ -93,7 +94,15 @@ impl Line {
         let (times, text) = row.split_once("s ")?;
         let (from, until) = times.split_once('-').unwrap_or((times, times));
         let times = [english::hundredths(from)?, english::hundredths(until)?];
-        Some(Self { times, text: text.trim().into() })
+        // A line that stands at its end names its beginning: `9.82s  Since 1.38s, 27 transactions are committed`.
+        let text = text.trim();
+        let rest = text.strip_prefix("Since ").or_else(|| text.strip_prefix("Begun at "));
+        match rest.and_then(|rest| rest.split_once("s, ")) {
+            Some((from, text)) => {
+                Some(Self { times: [english::hundredths(from)?, times[1]], text: text.into() })
+            }
+            None => Some(Self { times, text: text.into() }),
+        }
     }
 
     /// Whether it lasts from the first of these events to the last.

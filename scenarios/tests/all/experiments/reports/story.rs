@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::english::{Nodes, fits};
+use super::english::{Nodes, fits, hundredths};
 use super::events::{Fate, Run};
 use super::folds::{Fold, has_ended_by, is_name};
 use super::steps::{self, Claim};
 use super::units::Unit;
-use super::{Checked, Line, ensure, faults, spreading};
+use super::{Checked, Line, ensure, faults, recovery, spreading};
 
 /// What the lines so far have said about one unit.
 #[derive(Clone, Default)]
@@ -38,12 +38,17 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
     let mut untold = faults::to_tell(run);
     let mut folds = vec![];
     let mut is_example = false;
+    let mut latest = 0;
     for (position, (is_fault, row)) in rows.iter().enumerate() {
         if row.trim() == "For example:" {
             is_example = true;
+            latest = 0;
             continue;
         }
         let line = Line::read(row).ok_or_else(|| format!("{row}\n  has no time"))?;
+        let printed = row.split(['-', 's']).next().and_then(hundredths).unwrap_or_default();
+        ensure!(latest <= printed, "{row}\n  goes back in time");
+        latest = printed;
         let claim = readings(&line.text).find_map(|(text, cause)| Claim::read(text, cause));
         let checked = if *is_fault {
             faults::check(run, &line, &mut untold)
@@ -59,6 +64,7 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
         } else if let Some(checked) = faults::check_roles(run, &line)
             .or_else(|| faults::check_minority(run, &line))
             .or_else(|| spreading::check_readmission(run, &line))
+            .or_else(|| recovery::check_recovery(run, &line))
             .or_else(|| steps::check_notice(run, &line, units))
         {
             checked
@@ -69,8 +75,11 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
         };
         checked.map_err(|error| format!("{row}\n  {error}"))?;
     }
-    // So do the lines that name their unit.
-    folds.sort_by_key(|(_, _, line)| line.text.starts_with(|it: char| it.is_ascii_digit()));
+    // So do the lines that name their unit. Between two faults, the fold that begins first has the first choice of units.
+    folds.sort_by_key(|(position, _, line)| {
+        let faults_above = rows[..*position].iter().filter(|(is_fault, _)| *is_fault).count();
+        (line.text.starts_with(|it: char| it.is_ascii_digit()), faults_above, line.times[0])
+    });
     for (position, row, line) in folds {
         let (above, below) = rows.split_at(position);
         let next_fault = below.iter().find(|(is_fault, _)| *is_fault);
@@ -175,6 +184,8 @@ fn check_fold(
     }
     // The printed times are too coarse to say which units end before that fault.
     let limit = run.faults.iter().rfind(|fault| Some(run.clock(fault.event)) == next_fault);
+    // A line that names its unit can last beyond a repair.
+    let limit = limit.filter(|_| fits("<n> <any>", &line.text));
     let limit = limit.map_or(u64::MAX, |fault| run.time(fault.event));
     let is_free = |place: usize| {
         !told[place].is_folded
