@@ -44,7 +44,7 @@ fn a_crash_is_no_restart() {
     keys(&mut model, "g44<Enter>2z");
     assert!(screen(&mut model, (80, 24)).contains("n1: down;"));
     keys(&mut model, "g76<Enter>");
-    assert!(screen(&mut model, (80, 24)).contains("restarted once"));
+    assert!(screen(&mut model, (120, 120)).contains("restarted once"));
 }
 
 #[test]

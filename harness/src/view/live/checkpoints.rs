@@ -6,9 +6,9 @@ use std::rc::Rc;
 /// The initial number of events between two checkpoints along the run. It doubles whenever there are too many.
 const SPACING: u64 = 256;
 /// The largest number of checkpoints along the run. A long run has between half of this and all of it.
-const ALONG_MOST: usize = 128;
+const MAX_ALONG: usize = 128;
 /// The largest number of checkpoints near the cursor.
-const NEAR_MOST: usize = 64;
+const MAX_NEAR: usize = 64;
 /// The number of checkpoints near the cursor between two of those along the run.
 const NEAR_SHARE: u64 = 32;
 /// The smallest number of events between two checkpoints near the cursor.
@@ -33,7 +33,7 @@ pub(super) struct Checkpoints<M> {
     most: usize,
     /// Near the cursor.
     near: BTreeMap<u64, Rc<M>>,
-    near_most: usize,
+    max_near: usize,
 }
 
 impl<M: Moment> Checkpoints<M> {
@@ -41,14 +41,14 @@ impl<M: Moment> Checkpoints<M> {
     pub(super) fn new(first: M) -> Self {
         // An eighth of the budget is for the checkpoints near the cursor, which also take time to copy.
         let bytes = first.bytes().max(1);
-        let most = (BUDGET / 8 * 7 / bytes).clamp(8, ALONG_MOST);
-        let near_most = (BUDGET / 8 / bytes).clamp(2, NEAR_MOST);
+        let most = (BUDGET / 8 * 7 / bytes).clamp(8, MAX_ALONG);
+        let max_near = (BUDGET / 8 / bytes).clamp(2, MAX_NEAR);
         Self {
             along: vec![Rc::new(first)],
             spacing: SPACING,
             most,
             near: BTreeMap::new(),
-            near_most,
+            max_near,
         }
     }
 
@@ -74,7 +74,7 @@ impl<M: Moment> Checkpoints<M> {
             return;
         }
         self.near.insert(event, Rc::new(moment.clone()));
-        while self.near_most < self.near.len() {
+        while self.max_near < self.near.len() {
             let (Some((first, _)), Some((last, _))) =
                 (self.near.first_key_value(), self.near.last_key_value())
             else {
@@ -90,7 +90,7 @@ impl<M: Moment> Checkpoints<M> {
 
     /// The number of events between two checkpoints near the cursor.
     fn near_spacing(&self) -> u64 {
-        let share = NEAR_SHARE.min(self.near_most as u64);
+        let share = NEAR_SHARE.min(self.max_near as u64);
         (self.spacing / share).max(NEAR_SPACING_LEAST)
     }
 
@@ -162,7 +162,7 @@ mod tests {
         for events in [0, 255, 256, 10_000, 1_000_000] {
             let checkpoints = run(events, 1);
             let (along, _) = checkpoints.count();
-            assert!(along < ALONG_MOST, "{along} of {events}");
+            assert!(along < MAX_ALONG, "{along} of {events}");
             let widest = (0..=events).step_by(7).map(|event| {
                 let kept = checkpoints.before(event).unwrap().event();
                 event - kept
@@ -186,7 +186,7 @@ mod tests {
             (600_000..700_003).rev().map(|event| seek(&mut checkpoints, event)).collect();
         let long = ways.iter().filter(|way| 512 < **way).count();
         assert!(long <= 100_003 / 8_192 + 1, "one long way for each gap: {long}");
-        assert!(checkpoints.count().1 <= NEAR_MOST);
+        assert!(checkpoints.count().1 <= MAX_NEAR);
     }
 
     #[test]

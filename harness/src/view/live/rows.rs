@@ -8,7 +8,7 @@ use crate::view::events::row::Row;
 /// The number of events that are described together.
 const WINDOW: u64 = 256;
 /// The largest number of windows to keep.
-const WINDOWS_MOST: usize = 64;
+const MAX_WINDOWS: usize = 64;
 
 /// The recently described events.
 #[derive(Clone, Default)]
@@ -43,7 +43,7 @@ impl Rows {
     /// Keeps the rows of a window that starts after the event `before`.
     pub(super) fn keep(&mut self, before: u64, rows: Vec<Rc<Row>>) {
         self.windows.insert(before, Window { rows: rows.into(), asked: self.asked });
-        if self.windows.len() <= WINDOWS_MOST {
+        if self.windows.len() <= MAX_WINDOWS {
             return;
         }
         let oldest = self.windows.iter().min_by_key(|(_, kept)| kept.asked);

@@ -54,6 +54,8 @@ pub struct Headline {
     pub fold: Option<usize>,
     /// Whether it has come out of that fold.
     pub is_unfolded: bool,
+    /// Whether it only says what the next step skips, and nothing about the run.
+    pub announces_jump: bool,
 }
 
 /// Where a headline is shown.
@@ -147,6 +149,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
                     unit: None,
                     fold: None,
                     is_unfolded: false,
+                    announces_jump: true,
                 });
             }
         }
@@ -209,6 +212,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
             unit: anchor.unit,
             fold: None,
             is_unfolded: false,
+            announces_jump: false,
         })
     }
 

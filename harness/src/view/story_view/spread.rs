@@ -168,6 +168,7 @@ impl Run<'_> {
                 unit: Some(unit_index),
                 fold: None,
                 is_unfolded: false,
+                announces_jump: false,
             });
         }
         headlines

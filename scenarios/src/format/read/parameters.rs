@@ -25,7 +25,7 @@ pub(super) fn parameters(
         return json;
     }
     let (Some(subject), Some((nodes, written))) = (subject, nodes) else { return json };
-    match subject.complete_parameters(&json, nodes) {
+    match subject.complete_parameters(&with_lists(&json, subject), nodes) {
         Ok(complete) => complete,
         Err(message) => {
             let table = entry.and_then(|entry| entry.value.as_table());
@@ -44,6 +44,23 @@ pub(super) fn parameters(
             json
         }
     }
+}
+
+/// The stated parameters, with a list in place of each text such as `n1` or `[n1,n3]` where the protocol's default is a list.
+/// A shell makes the quotes of `["n1", "n3"]` hard to type.
+fn with_lists(stated: &Json, subject: &Subject) -> Json {
+    let no_parameters = Json::Object(serde_json::Map::new());
+    let defaults = subject.definition().with(&no_parameters).and_then(|it| it.parameters());
+    let defaults = defaults.unwrap_or_default();
+    let mut parameters = stated.clone();
+    for (key, value) in parameters.as_object_mut().into_iter().flatten() {
+        if let Some(text) = value.as_str().filter(|_| defaults[key].is_array()) {
+            let items = text.trim_matches(['[', ']']).split(',').map(str::trim);
+            let item = |word: &str| word.parse::<u64>().map_or_else(|_| word.into(), Json::from);
+            *value = items.map(item).collect();
+        }
+    }
+    parameters
 }
 
 /// The words that a parameter can be, if it is an enum. `parameter` is a property of `schema`.
@@ -74,7 +91,7 @@ fn one_by_one(table: &Table, subject: &Subject, nodes: u32) -> Vec<Problem> {
     let mut found: Vec<Problem> = unknown.collect();
     let error = |entries: &[&Entry]| {
         let pairs = entries.iter().map(|entry| (entry.key.clone(), entry.value.to_json()));
-        subject.complete_parameters(&Json::Object(pairs.collect()), nodes).err()
+        subject.complete_parameters(&with_lists(&pairs.collect(), subject), nodes).err()
     };
     let of_defaults = error(&[]);
     while let Some(message) = error(&left).filter(|message| Some(message) != of_defaults.as_ref())

@@ -146,3 +146,16 @@ fn a_bug_is_offered_for_the_algorithm_in_which_it_is_found() {
         }
     }
 }
+
+#[test]
+fn a_list_needs_no_quotes() {
+    for (typed, quoted) in [
+        ("initiators=n1", r#"initiators=["n1"]"#),
+        ("initiators=n1,n3", r#"initiators=["n1", "n3"]"#),
+        ("initiators=[n1, n3]", r#"initiators=["n1", "n3"]"#),
+        ("ids=5,4,3,2,1", "ids=[5, 4, 3, 2, 1]"),
+    ] {
+        let parameters = |setting| case("ring-election", &["nodes=5", setting]).parameters;
+        assert_eq!(parameters(typed), parameters(quoted));
+    }
+}

@@ -160,7 +160,10 @@ impl Model {
     #[doc(hidden)]
     pub fn last_sentence(&self) -> Option<(u64, Sentence)> {
         let mut stops = self.told_within(0..self.cursor() + 1).rev().take(SILENT_STOPS);
-        stops.find_map(|event| Some((event, self.sentences_at(event).pop()?)))
+        stops.find_map(|event| {
+            let jumps = self.headlines_at(event).filter(|it| it.announces_jump).count();
+            Some((event, self.sentences_at(event).into_iter().rev().nth(jumps)?))
+        })
     }
 
     fn of_report(&self, headline: &Headline, now: SimTime) -> Sentence {

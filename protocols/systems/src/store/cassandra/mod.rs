@@ -15,8 +15,6 @@ mod invariants;
 mod server;
 mod wire;
 
-use std::collections::BTreeSet;
-
 use orrery_protocols::dynamo::{self, Dynamo, ring};
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
@@ -196,11 +194,6 @@ impl Registration for Cassandra {
             "<stale%> of the reads are stale, missing a write that was acknowledged earlier",
             &freshness::explain(world.config(NodeId(1)), notes),
         );
-        if results.value("stale") == Some(0)
-            && let Some(reason) = why_weak_reads_are_fresh(world, notes)
-        {
-            results.add(reason);
-        }
         results.fill_or(
     "lost",
     "<lost> acknowledged [write is|writes are] lost to an earlier write with a higher timestamp",
@@ -241,35 +234,4 @@ impl Registration for Cassandra {
     fn is_core(_: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
     }
-}
-
-/// Whoever chooses quorums that need not overlap expects stale reads. A partition causes them only if it separates the coordinators.
-fn why_weak_reads_are_fresh(
-    world: WorldRef<'_, Server>,
-    notes: &[NoteEntry<Cassandra>],
-) -> Option<String> {
-    let mut coordinators = BTreeSet::new();
-    let mut read_from = BTreeSet::new();
-    let mut written_to = BTreeSet::new();
-    for entry in notes {
-        match entry.note {
-            Note::Read { replicas, .. } => read_from.insert(replicas),
-            Note::Acknowledged { replicas, .. } => written_to.insert(replicas),
-            _ => continue,
-        };
-        coordinators.insert(entry.node);
-    }
-    let (r, w, n) = (read_from.first()?, written_to.first()?, world.config(NodeId(1)).n);
-    if r + w > n {
-        return None;
-    }
-    let coordinators: Vec<NodeId> = coordinators.into_iter().collect();
-    let overlap = format!("R + W = {r} + {w} does not exceed N = {n}, so one could be");
-    Some(match coordinators[..] {
-        [only] => format!("{overlap}, but all clients use {only}"),
-        _ => format!(
-            "{overlap}, as after a partition between the clients' nodes {}",
-            orrery_sim::internal::listed(&coordinators)
-        ),
-    })
 }
