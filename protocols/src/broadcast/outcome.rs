@@ -168,7 +168,9 @@ impl Deliveries {
             }
         }
         let has_compared_all = order.len() == self.receivers.len();
-        if has_compared_all && order.len() > 1 && self.sequences.len() > 1 {
+        // A process that has delivered an answer without its question has no wrong pair yet, but is about to have one.
+        let has_no_gaps = self.sequences.values().all(|sequence| order.starts_with(sequence));
+        if has_compared_all && has_no_gaps && order.len() > 1 && self.sequences.len() > 1 {
             results.add("the order is the same everywhere");
         }
     }

@@ -56,9 +56,11 @@ pub(super) fn sketch(site: &Site) -> Sketch {
 
 /// A vote or a decision does not count until it is durable: a crash may undo it.
 fn unsynced(site: &Site, shown: TxId) -> Option<Cell> {
+    // An abort needs no sync, so it can overtake the vote.
+    let has_ended = site.participant.as_ref().is_some_and(|it| it.finished.contains_key(&shown));
     let what = site.log.waiting.iter().rev().find_map(|(_, deferred)| match deferred {
         Deferred::Note(Note::Decided { tx, outcome, .. }) if *tx == shown => Some(verb(*outcome)),
-        Deferred::Note(Note::Prepared { tx, .. }) if *tx == shown => Some("yes"),
+        Deferred::Note(Note::Prepared { tx, .. }) if *tx == shown && !has_ended => Some("yes"),
         Deferred::Note(_) | Deferred::Own(_) => None,
     })?;
     Some(Tone::Warning.on(format!("{what}, not on disk")))

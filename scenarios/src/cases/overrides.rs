@@ -321,7 +321,7 @@ fn table_keys(document: &Tree, key: &str) -> Vec<String> {
 
 /// The algorithm that a document without variables chooses.
 pub(crate) fn algorithm_of(document: &Tree, subject: Option<&Subject>) -> Algorithm {
-    Algorithm::of_stated(subject, document.at("parameters").map(Tree::to_json))
+    Algorithm::of_stated(subject, document.at("parameters").map(Tree::to_json).as_ref())
 }
 
 /// Reports bugs that the protocol of `document` does not have.

@@ -74,9 +74,8 @@ impl Algorithm {
     }
 
     /// Like [`of`](Self::of), for the parameters that a file states.
-    pub(crate) fn of_stated(subject: Option<&Subject>, stated: Option<Json>) -> Self {
-        let choices =
-            KEYS.iter().filter_map(|key| Some((*key, stated.as_ref()?.get(key)?.clone())));
+    pub(crate) fn of_stated(subject: Option<&Subject>, stated: Option<&Json>) -> Self {
+        let choices = KEYS.iter().filter_map(|key| Some((*key, stated?.get(key)?.clone())));
         let choices: Json = choices.collect();
         let complete =
             subject.and_then(|it| it.definition().with(&choices).ok()?.parameters().ok());

@@ -61,7 +61,7 @@ impl Harm {
             match line {
                 Line::Prose(text) => output.folded(&format!("  {text}"), 2)?,
                 Line::Command { label, command } => {
-                    output.line(format!("  {label:9} {command}"))?
+                    output.line(format!("  {label:9} {command}"))?;
                 }
             }
         }
@@ -113,7 +113,7 @@ impl Harm {
                 self.offer("harm:", command);
             }
             KnownHarm::Harmless { reason } => {
-                self.say(format!("Bug {id} is harmless alone: {reason}."))
+                self.say(format!("Bug {id} is harmless alone: {reason}."));
             }
         }
     }

@@ -16,6 +16,7 @@ use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::figure::Tone as BarTone;
 use ratatui::buffer::Buffer;
 
+use super::story_room::read_until;
 use super::story_screen::line_with;
 use super::support::live::{make_all, opened};
 use super::support::screens::{draw, keys, screen, text};
@@ -396,6 +397,25 @@ fn an_epidemic_counts_its_losses() {
 fn timeline_row(model: &mut Model, name: &str) -> String {
     let shown = screen(model, WIDE);
     shown.lines().find(|line| line.starts_with(&format!(" {name} "))).expect(&shown).into()
+}
+
+#[test]
+fn two_leaders_at_once_have_two_lines_on_a_small_screen() {
+    let faults = ["faults.partition=leader@700ms..1600ms", "faults.crash=follower@1s..2s"];
+    let model = &mut story("raft", &[faults[0], faults[1], "stop_at=2s"]);
+    read_until(model, "Two leaders");
+    let shown = screen(model, SMALL);
+    assert_ne!(line_with(&shown, &["▏", "term 1 "]), line_with(&shown, &["▏", "term 2 "]));
+}
+
+#[test]
+fn a_message_that_waits_out_a_pause_does_not_arrive_during_it() {
+    let model = &mut story("2pc", &["faults.pause=n2@prepare..+900ms", "stop_at=2s"]);
+    read_until(model, "n2 aborts");
+    let shown = screen(model, SMALL);
+    let mut prepares = shown.lines().filter(|line| line.contains(" Prepare "));
+    assert!(prepares.all(|line| line.matches('◉').count() < 2), "{shown}");
+    assert!(!shown.contains("yes, not on disk"), "{shown}");
 }
 
 #[test]

@@ -214,7 +214,6 @@ impl<'a> Sweep<'a> {
             problem: None,
         };
         let order = Mutex::new(order);
-        let is_test = subject.definition().is_property_test();
         let work = |_: rayon::BroadcastContext<'_>| {
             loop {
                 let place = next.fetch_add(1, Ordering::Relaxed);
@@ -227,34 +226,7 @@ impl<'a> Sweep<'a> {
                 let check_purity = place == 0 && subject.node_kind(&case).has_slow_starts();
                 let run =
                     subject.conclude(&case, &RunOptions { check_purity, ..RunOptions::default() });
-                let outcome =
-                    run.map(|Conclusion { report, checklist, progress, idle_cost, .. }| {
-                        let of_faults = faults::results(&case, is_test, &report);
-                        let status = progress.as_ref().map(|progress| progress.status);
-                        let answers = Answer::of_run(&report, &checklist, progress);
-                        let messages = Some(report.messages);
-                        let is_failed = report.violation.is_some();
-                        let report = if is_failed {
-                            report.with_names(&subject.groups(&case))
-                        } else {
-                            report
-                        };
-                        let outcome = Outcome::of(&header, report, &checklist, token);
-                        let recovery = checklist.slowest_recovery.clone();
-                        let rare_paths = checklist.rare_paths.clone();
-                        let mut results = checklist.into_results();
-                        results.extend(of_faults);
-                        let plain = Run::new(outcome, results);
-                        Run {
-                            progress: status,
-                            answers,
-                            messages,
-                            recovery,
-                            rare_paths,
-                            idle_cost,
-                            ..plain
-                        }
-                    });
+                let outcome = run.map(|found| run_of(found, subject, &case, &header, token));
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);
                 if let Some(last) = order.take(place, outcome) {
@@ -279,6 +251,30 @@ impl<'a> Sweep<'a> {
         let counts = column.map(|column| order.totals.values[column].counts()).unwrap_or_default();
         Ok(SweepResults { distribution: counts, ..order.totals.finish(&header, end) })
     }
+}
+
+/// What a sweep keeps of one run.
+fn run_of(
+    conclusion: Conclusion,
+    subject: &Subject,
+    case: &Case,
+    header: &SweepHeader,
+    token: &(dyn Fn(u64) -> String + Sync),
+) -> Run {
+    let Conclusion { report, checklist, progress, idle_cost, .. } = conclusion;
+    let of_faults = faults::results(case, subject.definition().is_property_test(), &report);
+    let status = progress.as_ref().map(|progress| progress.status);
+    let answers = Answer::of_run(&report, &checklist, progress);
+    let messages = Some(report.messages);
+    let is_failed = report.violation.is_some();
+    let report = if is_failed { report.with_names(&subject.groups(case)) } else { report };
+    let outcome = Outcome::of(header, report, &checklist, token);
+    let recovery = checklist.slowest_recovery.clone();
+    let rare_paths = checklist.rare_paths.clone();
+    let mut results = checklist.into_results();
+    results.extend(of_faults);
+    let plain = Run::new(outcome, results);
+    Run { progress: status, answers, messages, recovery, rare_paths, idle_cost, ..plain }
 }
 
 /// Adds up runs and writes them to the progress file in the order of their seeds, regardless of which finished first.

@@ -155,7 +155,8 @@ impl Mark {
     /// Sets whether the node's role changed, and whether the new one leads.
     pub(crate) fn with_new_role(self, role: Option<&str>) -> Self {
         let place = role.and_then(leading_place);
-        let signs = self.signs % (1 << PLACE_SHIFT) | (place.unwrap_or(0) as u8) << PLACE_SHIFT;
+        let flags = self.signs % (1 << PLACE_SHIFT);
+        let signs = flags | ((place.unwrap_or(0) as u8) << PLACE_SHIFT);
         Self { signs, ..self }.with(NEW_ROLE, role.is_some()).with(LEADS, place.is_some())
     }
 

@@ -73,7 +73,7 @@ impl<'a> Run<'a> {
         Some(Learnings { kind, by_node, growth })
     }
 
-    /// The lines "n1 catches up to entry 70, by `InstallSnapshot` and `AppendEntries` from n2", after the repairs that `is_meant` accepts.
+    /// The lines "n1 catches up to entry 70, after `InstallSnapshot` and `AppendEntries` from n2", after the repairs that `is_meant` accepts.
     pub(super) fn log_catch_up_lines(&self, is_meant: fn(&FaultKind) -> bool) -> Vec<Line> {
         let Some(learnings) = self.learnings() else { return vec![] };
         let mut groups: BTreeMap<CatchUp, Vec<&Mark>> = BTreeMap::new();
@@ -98,7 +98,7 @@ impl<'a> Run<'a> {
         for (CatchUp { target, kinds, senders }, marks) in groups {
             let nodes = distinct(marks.iter().map(|mark| mark.node));
             let text = format!(
-                "{} {} up to {} {}, by {} from {}",
+                "{} {} up to {} {}, after {} from {}",
                 listed(&nodes),
                 inflected("[catches|catch]", nodes.len()),
                 inflected(learnings.kind.noun, 1),

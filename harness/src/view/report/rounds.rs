@@ -45,8 +45,8 @@ impl Run<'_> {
     /// with a step that folds count.
     ///
     /// The first candidacy is seldom won. The first request for a critical section seldom has a rival, so it does not show a deferred reply.
-    pub(super) fn first_rounds(&self, units: &[&Unit<'_>]) -> Vec<usize> {
-        let first = |is_meant: fn(&Unit<'_>) -> bool| {
+    pub(super) fn first_rounds<'u>(&self, units: &[&Unit<'u>]) -> Vec<usize> {
+        let first = |is_meant: fn(&Unit<'u>) -> bool| {
             units.iter().position(|unit| {
                 unit.kind.is_told_in_full && is_meant(unit) && self.has_steps(unit)
             })
@@ -54,7 +54,7 @@ impl Run<'_> {
         let notable = first(|unit| {
             unit.is_success() && unit.marks.iter().any(|mark| mark.taken.step.tally.is_some())
         });
-        [first(|_| true), first(|unit| unit.is_success()), notable].into_iter().flatten().collect()
+        [first(|_| true), first(Unit::is_success), notable].into_iter().flatten().collect()
     }
 
     /// Whether `fault` has hit the node that began a round, and before that round was over: its sender crashes, and a relay saves it.

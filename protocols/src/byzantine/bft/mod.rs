@@ -175,7 +175,7 @@ impl Registration for Bft {
         if nodes as usize <= 2 * faults {
             let (least, safe) = (2 * faults + 1, 3 * faults + 1);
             return Err(format!(
-                "f is {faults}: `nodes` must be at least {least} to run, and {safe} to be safe"
+                "f is {faults}: `nodes` must be at least {least} to run, and {safe} to be safe; `faults` sets a lower f"
             ));
         }
         if parameters.timeout == Duration::ZERO || Duration::from_secs(3_600) < parameters.timeout {

@@ -12,12 +12,12 @@ fn note_on<T>(
     name: &str,
     settings: &[&str],
     verdict: Verdict,
-    note: fn(&Trial<'_>, &Report) -> T,
+    note: fn(Trial<'_>, &Report) -> T,
 ) -> T {
     let report = run(&case(name, settings));
     assert_eq!(report.verdict, verdict, "{name} {settings:?}");
     let (scenario, registry, set) = (load(name), registry(), overrides(settings));
-    note(&Trial::new(&scenario, &registry, report.seed, &set, &[]), &report)
+    note(Trial::new(&scenario, &registry, report.seed, &set, &[]), &report)
 }
 
 fn blame(name: &str, settings: &[&str]) -> Option<String> {

@@ -107,20 +107,22 @@ pub(super) fn compare(
         };
         let this_exit = sweep_command::exit(&results);
         let idle = idle_cost(&results);
-        counted.push((entry, results.distribution));
+        counted.push((entry.clone(), results.distribution));
         if this_exit != Exit::AsExpected && exit != Exit::NotAsExpected {
             exit = this_exit;
         }
         let row = row(name, &resolved, &chosen, seeds.start, results.report, idle);
         rows.push(Row { answers: results.answers, ..row });
         if !arguments.json && ends_equal_values(&rows, values.len()) {
-            notes.extend(why_equal(cli, &resolved, seeds.start, &values[0]));
+            // The setting may well matter to the other entries.
+            let whose = if is_alone { String::new() } else { format!("for `{entry}`, ") };
+            let reason = why_equal(cli, &resolved, seeds.start, &values[0]);
+            notes.extend(reason.map(|reason| format!("note: {whose}{reason}")));
         }
     }
     bar.finish_and_clear();
-    notes.dedup();
     for note in notes {
-        Output::aside(&format!("note: {note}"));
+        Output::aside(&note);
     }
     if arguments.json {
         output.json(&Comparison { seeds: [seeds.start, seeds.end], compared: &rows })?;
@@ -128,22 +130,31 @@ pub(super) fn compare(
         table::tell(&rows, &seeds, &environment::command(), output)?;
     }
     if let Some(statistic) = plotted.first() {
-        let entries: Vec<_> =
-            counted.iter().map(|(name, counts)| (name.as_str(), counts)).collect();
         let plots = match &arguments.vary {
-            Some(vary) => {
-                let lines = |statistic: &Column| {
-                    let means = rows.iter().map(|row| row.mean(&statistic.name));
-                    let means: Vec<_> = entries.iter().map(|(name, _)| *name).zip(means).collect();
-                    Plot::means(statistic, (&vary.key, &values), &means)
-                };
-                plotted.iter().flat_map(lines).collect()
+            Some(vary) => plots_of_means(&plotted, &counted, &rows, (&vary.key, &values)),
+            None => {
+                let entries = counted.iter().map(|(name, counts)| (name.as_str(), counts));
+                Plot::distributions(statistic, &entries.collect::<Vec<_>>())
             }
-            None => Plot::distributions(statistic, &entries),
         };
         return arguments.plot.show(&plots, exit, output);
     }
     Ok(exit)
+}
+
+/// For each statistic, its means over the values of the `varied` setting. `entries` has the name of the entry of each row.
+fn plots_of_means<T>(
+    statistics: &[Column],
+    entries: &[(String, T)],
+    rows: &[Row],
+    varied: (&str, &[String]),
+) -> Vec<Plot> {
+    let lines = |statistic: &Column| {
+        let means = rows.iter().map(|row| row.mean(&statistic.name));
+        let means: Vec<_> = entries.iter().map(|(name, _)| name.as_str()).zip(means).collect();
+        Plot::means(statistic, varied, &means)
+    };
+    statistics.iter().flat_map(lines).collect()
 }
 
 /// Whether the last row is that of the last of so many varied values, and all these values have given the same numbers.

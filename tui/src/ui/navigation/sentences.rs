@@ -169,8 +169,9 @@ impl Model {
     fn of_report(&self, headline: &Headline, now: SimTime) -> Sentence {
         let [from, until] = headline.times;
         let until = if self.hides_future() && until > now { from } else { until };
+        let when = from_until([from, until].map(seconds));
         Sentence {
-            when: from_until([from, until].map(seconds)),
+            when: if headline.announces_jump { String::new() } else { when },
             text: headline.text.clone(),
             cause: headline.cause.clone(),
             is_fault: headline.tone == internal::Tone::Fault,

@@ -13,6 +13,8 @@ use crate::ui::render::theme::{Theme, Tone};
 const ITEMS: usize = 100;
 /// Deeper than this a value is shown in one line.
 const DEPTH: usize = 8;
+/// A field with more lines comes after the others.
+const MAX_LINES_IN_PLACE: usize = 10;
 
 /// What a value is compared with.
 #[derive(Clone, Copy)]
@@ -234,6 +236,7 @@ fn grow_children(
         let text = format!("{}({skipped} earlier ones not shown)", "  ".repeat(depth + 1));
         out.push(Line::of(Tone::Faint, text));
     }
+    let mut blocks = vec![];
     for (label, part) in parts.into_iter().skip(skipped) {
         let earlier = match earlier {
             Earlier::Unknown => Earlier::Unknown,
@@ -242,8 +245,15 @@ fn grow_children(
                 Earlier::of(old.iter().find(|(other, _)| *other == label).map(|(_, part)| *part))
             }
         };
-        grow(&label, part, earlier, depth, format, out);
+        let mut block = vec![];
+        grow(&label, part, earlier, depth, format, &mut block);
+        blocks.push(block);
     }
+    // Behind a log of 50 entries, the other fields of a state would be many pages away.
+    if matches!(value, Value::Struct(..)) {
+        blocks.sort_by_key(|block| block.len() > MAX_LINES_IN_PLACE);
+    }
+    out.extend(blocks.into_iter().flatten());
 }
 
 /// The sign before a line is never underlined, only what changed is.

@@ -30,11 +30,10 @@ impl Model {
             return;
         };
         if verb == Verb::Read {
-            return if self.reading.is_some() {
-                self.reading = None
-            } else {
-                self.read_selection()
-            };
+            if self.reading.take().is_none() {
+                self.read_selection();
+            }
+            return;
         }
         if let Some(objection) = self.objection(verb, &offer) {
             return self.say(objection);

@@ -128,24 +128,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         }
         Action::Hide => hide(model),
         Action::ShowAll => model.show_all(),
-        Action::AskGoTo => model.ask(Question::GoTo, String::new()),
-        Action::AskSearch => model.ask(Question::Search, String::new()),
-        Action::AskStop => model.ask(Question::StopWhere, String::new()),
-        Action::GoTo(text) => try_to(model, |model| model.go_to(&text)),
-        Action::Search(text) => try_to(model, |model| model.search_for(&text)),
-        Action::StopWhere(text) => try_to(model, |model| model.stop_where(&text)),
-        Action::NextHit => model.next_hit(true),
-        Action::PreviousHit => model.next_hit(false),
-        Action::NextStop | Action::PreviousStop if model.watches.stops.is_empty() => {
-            model.ask(Question::StopWhere, String::new());
-        }
-        Action::NextStop => model.head(true, false),
-        Action::PreviousStop => model.head(false, false),
-        Action::Stops => model.open_stops(),
-        Action::Why => model.open_why(),
-        Action::Bookmark => model.bookmark(),
-        Action::Bookmarks => model.open_bookmarks(),
-        Action::Note => model.ask_note(model.cursor()),
+        _ if find(model, &action) => {}
         Action::Palette => model.menus = vec![Menu::of_everything(String::new())],
         Action::Export => model.menus = vec![Menu::of_exports()],
         Action::Outcomes => model.outcomes(),
@@ -172,6 +155,32 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         _ => travel(model, &action),
     }
     None
+}
+
+/// Goes to a place, searches, or deals with breakpoints and marks. Returns whether `action` asks for that.
+fn find(model: &mut Model, action: &Action) -> bool {
+    match action {
+        Action::AskGoTo => model.ask(Question::GoTo, String::new()),
+        Action::AskSearch => model.ask(Question::Search, String::new()),
+        Action::AskStop => model.ask(Question::StopWhere, String::new()),
+        Action::GoTo(text) => try_to(model, |model| model.go_to(text)),
+        Action::Search(text) => try_to(model, |model| model.search_for(text)),
+        Action::StopWhere(text) => try_to(model, |model| model.stop_where(text)),
+        Action::NextHit => model.next_hit(true),
+        Action::PreviousHit => model.next_hit(false),
+        Action::NextStop | Action::PreviousStop if model.watches.stops.is_empty() => {
+            model.ask(Question::StopWhere, String::new());
+        }
+        Action::NextStop => model.head(true, false),
+        Action::PreviousStop => model.head(false, false),
+        Action::Stops => model.open_stops(),
+        Action::Why => model.open_why(),
+        Action::Bookmark => model.bookmark(),
+        Action::Bookmarks => model.open_bookmarks(),
+        Action::Note => model.ask_note(model.cursor()),
+        _ => return false,
+    }
+    true
 }
 
 /// Shows or hides a part of the screen. Returns whether `action` asks for that.

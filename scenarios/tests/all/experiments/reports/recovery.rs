@@ -8,7 +8,7 @@ use crate::support::case;
 /// Checks a line about a recovery. `None` if it is about something else.
 pub(super) fn check_recovery(run: &Run, line: &Line) -> Option<Checked> {
     let said = line.text.as_str();
-    let caught_up = "<nodes> catch[es|] up to [entry|command] <n>, by <any> from <nodes>";
+    let caught_up = "<nodes> catch[es|] up to [entry|command] <n>, after <any> from <nodes>";
     if let Some(parts) = parts(caught_up, said) {
         return Some(check_catch_up(run, line, parts));
     }
@@ -101,13 +101,13 @@ fn check_commands(
     is_same: bool,
     is_now: impl Fn(&Fact) -> bool,
 ) -> Checked {
-    let (owner, slot, count) = match parts("<word> command for slot <n>", subject) {
-        Some([owner, slot]) => (owner.trim_end_matches("'s"), Some(number(slot)), 1),
-        None => {
-            let [count, owner] =
-                parts("<n> commands of <word>", subject).ok_or("not understood")?;
-            (owner, None, number(count))
-        }
+    let (owner, slot, count) = if let Some([owner, slot]) =
+        parts("<word> command for slot <n>", subject)
+    {
+        (owner.trim_end_matches("'s"), Some(number(slot)), 1)
+    } else {
+        let [count, owner] = parts("<n> commands of <word>", subject).ok_or("not understood")?;
+        (owner, None, number(count))
     };
     // A request that is sent again differs only in its last field.
     let command =
@@ -142,7 +142,7 @@ fn a_report_tells_the_recovery() {
         (
             "raft",
             &["nodes=3", "faults.crash=follower@500ms..2s", "parameters.snapshot_after=5"],
-            &["n1 catches up to entry", "by InstallSnapshot"],
+            &["n1 catches up to entry", "after InstallSnapshot"],
         ),
         ("raft", &["faults.partition=leader@1s..2s"], &["later deleted", "n5 catches up to entry"]),
         (

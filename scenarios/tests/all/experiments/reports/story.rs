@@ -89,11 +89,15 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
             .and_then(|()| check_fold(run, &line, next_fault, units, &mut told))
             .map_err(|error| format!("{row}\n  {error}"))?;
     }
+    ensure!(untold.is_empty(), "no line tells the {}", untold[0].what);
+    check_all_are_told(run, units, told)
+}
+
+fn check_all_are_told(run: &Run, units: &[Unit], told: Vec<Told>) -> Checked {
     // The answers count routine, so it may give way to the steps of a unit that a fault has hurt.
     let has_fault =
         !run.faults.is_empty() || run.messages.iter().any(|message| message.fate == Fate::Lost);
     let has_hurt_unit = has_fault && told.iter().any(|told| !told.steps.is_empty());
-    ensure!(untold.is_empty(), "no line tells the {}", untold[0].what);
     for (unit, told) in units.iter().zip(told) {
         let has_outcome =
             told.has(unit.outcome) || (unit.outcome == "open" && !told.steps.is_empty());

@@ -13,6 +13,7 @@ use orrery_harness::internal::Explained;
 use orrery_harness::progress::Answer;
 use orrery_harness::standing::lasting_faults;
 use orrery_scenarios::lesson::paragraphs;
+use orrery_sim::Duration;
 
 use super::{labels, safety};
 use crate::ui::navigation::sentences::Sentence;
@@ -27,6 +28,8 @@ const LABEL_WIDTH: usize = 12;
 const MAX_WIDTH: usize = 120;
 /// The first screen cuts a longer description off, to leave room for the nodes.
 const MAX_DESCRIPTION_LINES: usize = 4;
+/// An older headline no longer stands above an event, where it would look as if a jump had failed.
+const RECENT: Duration = Duration::from_secs(1);
 
 /// All lines above the picture, wrapped to `width`.
 pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
@@ -140,12 +143,15 @@ fn sentence_and_cause(sentence: &Sentence, theme: &Theme) -> Vec<Line> {
 /// Each gets one line, so that the picture keeps still while the user steps through events.
 fn between_headlines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let mut lines = vec![];
-    if let Some((_, earlier)) = model.last_sentence() {
+    let now = model.session().view().time;
+    let is_recent = |event| model.mark(event).is_some_and(|mark| now.since(mark.time) <= RECENT);
+    if let Some((_, earlier)) = model.last_sentence().filter(|(event, _)| is_recent(*event)) {
         lines.push(labelled(&earlier.when, theme.line(Tone::Plain, earlier.text)));
     }
     // In a motion, the events pass too fast to be read.
     if !model.is_animating()
         && let Some(row) = model.here()
+        && (lines.is_empty() || model.cursor() != model.drawing.start)
     {
         lines.push(labelled(&labels::time(row.time), labels::event(model, &row, theme)));
     }

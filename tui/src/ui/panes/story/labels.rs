@@ -86,10 +86,11 @@ pub(super) fn of_arrows<'a>(arrows: &[&'a Arrow]) -> &'a str {
 pub(super) fn fates(arrows: &[&Arrow], theme: &Theme) -> Line {
     let mut line = theme.empty_line();
     let mut fates: Vec<Fate> = arrows.iter().map(|arrow| arrow.fate).collect();
-    fates.sort_unstable();
-    for alike in fates.chunk_by(Fate::eq).filter(|alike| alike[0] != Fate::Handled) {
+    fates.sort_by_key(|fate| fate_name(*fate));
+    fates.retain(|fate| *fate != Fate::Handled);
+    for alike in fates.chunk_by(|one, other| fate_name(*one) == fate_name(*other)) {
         let tone = message_tone::of(alike[0], Meaning::Request);
-        if alike.len() == arrows.len() {
+        if arrows.iter().all(|arrow| arrow.fate == alike[0]) {
             line.add(tone, format!(" {}", fate_with_reason(alike[0])));
         } else {
             line.add(tone, format!("; {} {}", alike.len(), fate_name(alike[0])));

@@ -157,11 +157,10 @@ fn fitting_timeline(model: &Model, area: Rect, needed: usize) -> Option<Chart> {
     }
     let width = usize::from(area.width.saturating_sub(2));
     let free = usize::from(area.height).saturating_sub(needed);
-    // Overlapping bars share a line if the diagram needs the room. The diagram gives up half of its lines before the timeline goes.
-    let most_lanes = if is_tall { 3 } else { 2 };
-    let mut charts = (2..=most_lanes).rev().map(|lanes| Chart::new(model, width, lanes));
-    let roomy = charts.find(|chart| chart.height() + room::DIAGRAM_HEIGHT <= free);
-    let chart = roomy.unwrap_or_else(|| Chart::new(model, width, 1));
+    // Two bars on one line would misstate their times, so the diagram gives up half of its lines for a second one.
+    let roomy = Chart::new(model, width, 3);
+    let is_roomy = is_tall && roomy.height() + room::DIAGRAM_HEIGHT <= free;
+    let chart = if is_roomy { roomy } else { Chart::new(model, width, 2) };
     let has_room = chart.height() + room::DIAGRAM_HEIGHT / 2 <= free;
     if has_room || is_asked_for { Some(chart) } else { None }
 }

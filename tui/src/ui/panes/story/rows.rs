@@ -189,6 +189,8 @@ fn of_exchange(model: &Model, scene: &Scene) -> Vec<DiagramRow> {
 }
 
 /// Lets the messages of each broadcast share the row of the first one. No reply can stand above that row.
+///
+/// A fault or another event in between keeps them apart. A message that waits out a pause must not seem to arrive during it.
 fn with_broadcasts(
     rows: Vec<DiagramRow>,
     scene: &Scene,
@@ -208,9 +210,10 @@ fn with_broadcasts(
     };
     let mut merged: Vec<DiagramRow> = vec![];
     for row in rows {
+        let last_event = merged.iter().rposition(|it| matches!(it.content, Content::Event));
         if let [arrow] = row.arrows()
             && !needs_own_row(&row)
-            && let Some(first) = merged.iter_mut().find(|first| {
+            && let Some(first) = merged[last_event.unwrap_or(0)..].iter_mut().find(|first| {
                 let is_its_broadcast = first.arrows().iter().all(|other| is_alike(other, arrow));
                 !first.arrows().is_empty() && is_its_broadcast && !needs_own_row(first)
             })

@@ -42,6 +42,8 @@ struct Lane {
     bar_indexes: Vec<usize>,
     /// The end of its last bar.
     until: SimTime,
+    /// Whether two of its bars share some time.
+    has_overlap: bool,
 }
 
 impl Chart {
@@ -117,8 +119,9 @@ impl Chart {
                 theme,
                 &mut pen.below(y),
             );
-            // A plus after the name says that some bar lies wholly below others.
-            if covered > 0 && track.kind != TrackKind::Service {
+            // A plus after the name says that a bar, or a part of it, lies below another one.
+            let is_hiding = covered > 0 || lane.has_overlap;
+            if is_hiding && track.kind != TrackKind::Service {
                 pen.put(track.label.len(), name_line, Tone::Key, "+");
             }
         }
@@ -199,11 +202,13 @@ fn lanes_of(track_index: usize, track: &Track, max_lanes: usize) -> Vec<Lane> {
         }
         let is_free = |lane: &Lane| lane.until <= bar.from;
         if !lanes.iter().any(is_free) && lanes.len() < max_lanes {
-            lanes.push(Lane { track_index, bar_indexes: vec![], until: bar.from });
+            let until = bar.from;
+            lanes.push(Lane { track_index, bar_indexes: vec![], until, has_overlap: false });
         }
         // All free lanes count as equally free, so the first of them is taken.
         if let Some(lane) = lanes.iter_mut().min_by_key(|lane| lane.until.max(bar.from)) {
             lane.bar_indexes.push(bar_index);
+            lane.has_overlap |= !is_free(lane);
             lane.until = lane.until.max(bar.until);
         }
     }
