@@ -205,3 +205,10 @@ fn a_comparison_of_equal_runs_says_why_they_are_equal() {
     assert!(has(&notes("--vary bound=1.05,2"), "such as `--set scheme=bounded`"));
     assert_eq!(notes("--vary bound=1.05,2 --set scheme=bounded"), "");
 }
+
+#[test]
+fn a_note_on_equal_runs_names_its_entry_if_others_differ() {
+    let typed = "compare detector/weather --vary timeout=200ms,1s --jobs 1";
+    let notes = err(&scratch("equal-entry").typed(typed));
+    assert!(notes.starts_with("note: for `"), "{notes}");
+}

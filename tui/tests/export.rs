@@ -208,7 +208,7 @@ fn a_film_shows_the_debugger_at_each_landmark() {
         before = time;
         terminal.process(frame[2].as_str().unwrap().as_bytes());
         let screen = terminal.screen().contents();
-        assert!(screen.contains("raft/leader-crash") && screen.contains("Nodes"), "{screen}");
+        assert!(screen.contains("raft/leader-crash") && screen.contains("2 Node"), "{screen}");
         count += 1;
     }
     assert!(2 < count);

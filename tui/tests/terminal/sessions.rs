@@ -89,7 +89,7 @@ fn a_message_is_selected_read_and_lost_and_a_clicked_node_crashes() {
     let mut terminal = Terminal::open(&["tui", "raft", "--duration", "1s"]);
     terminal.wait_for("Enter next");
     terminal.press("\r");
-    terminal.wait_for("wins term 1");
+    terminal.wait_for("RequestVote under way");
     for (keys, text) in [
         ("\x1b[B", "x lose"),
         ("v", "Message"),

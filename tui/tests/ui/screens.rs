@@ -62,8 +62,9 @@ fn the_usual_screen_with_each_pane() {
 
 #[test]
 fn small_screens_show_one_pane_and_tiny_ones_say_what_is_needed() {
-    insta::assert_snapshot!("small_diagram", screen(&mut at("12"), SMALL));
     let mut model = at("12");
+    keys(&mut model, "P");
+    insta::assert_snapshot!("small_diagram", screen(&mut model, SMALL));
     keys(&mut model, "4");
     insta::assert_snapshot!("small_event", screen(&mut model, SMALL));
     insta::assert_snapshot!("tiny", screen(&mut at("12"), TINY));

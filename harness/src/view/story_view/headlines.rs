@@ -237,15 +237,25 @@ impl<'p, 'a> Headliner<'p, 'a> {
             return Anchor { event: line.shown_at, unit: None };
         };
         let tells_outcome = line.rank == Rank::Fold;
-        if !tells_outcome {
-            return Anchor { event: line.shown_at, unit: Some(first_index) };
-        }
         let first = &self.units[first_index];
+        if !tells_outcome {
+            let opens_election = first.is_for(Purpose::Leader) && line.event == first.first().event;
+            let event = if opens_election { self.departure(line.shown_at) } else { line.shown_at };
+            return Anchor { event, unit: Some(first_index) };
+        }
         if first.is_success() {
             return self.last_success(line);
         }
         let event = self.failure_visible_at(first).max(line.event);
         Anchor { event, unit: Some(first_index) }
+    }
+
+    /// The event in which the messages of `event` leave their node.
+    ///
+    /// A candidate first writes its term to disk. "n5 asks for votes" is shown after that write, so that the picture has the requests.
+    fn departure(&self, event: u64) -> u64 {
+        let sent = self.run.log.causality.sent_by(event).map(|message| message.sent);
+        sent.min().unwrap_or(event)
     }
 
     /// The event of the last fault at this time.

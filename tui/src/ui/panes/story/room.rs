@@ -28,7 +28,7 @@ const MIN_WIRES_WIDTH: usize = 38;
 const ROOMY_LABEL: usize = 40;
 /// The lines that a diagram below the table should have, and those that it has even if the table loses rows for them.
 pub(super) const DIAGRAM_HEIGHT: usize = 6;
-const MIN_DIAGRAM_HEIGHT: usize = 3;
+const MIN_DIAGRAM_HEIGHT: usize = 2;
 /// The same lower limit for the details, with their frame.
 pub(super) const MIN_DETAILS_HEIGHT: usize = 7;
 /// The width of the details on a narrow screen, and the width in which they have all their tabs.
