@@ -387,8 +387,9 @@ fn wide_letters_keep_their_columns_in_screens_and_films() {
     assert!(terminal.screen().contents().contains("日本語e\u{301}"));
     let framed = (0..).zip(screen.lines()).filter(|(_, line)| line.ends_with('│'));
     for (row, line) in framed.clone() {
-        assert_eq!(line.width(), 120, "{line}");
-        assert_eq!(terminal.screen().cell(row, 119).unwrap().contents(), "│", "{line}");
+        // The last column is a margin.
+        assert_eq!(line.width(), 119, "{line}");
+        assert_eq!(terminal.screen().cell(row, 118).unwrap().contents(), "│", "{line}");
     }
     assert!(10 < framed.count());
     std::fs::remove_file(path).unwrap();

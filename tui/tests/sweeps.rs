@@ -199,12 +199,11 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     let hunt =
         json(&["hunt", "Raft", "--bug", "R13", "--seed", "3", "--events", "1_000_000", "--json"]);
     let story = hunt["story"].as_array().unwrap();
-    let is_late_vote =
-        |line: &&str| line.contains("RequestVoteResponse yes") && line.ends_with(']');
-    assert!(
-        story.iter().filter_map(serde_json::Value::as_str).any(|line| is_late_vote(&line)),
-        "{story:#?}"
-    );
+    let lines: Vec<&str> = story.iter().filter_map(serde_json::Value::as_str).collect();
+    let is_late_vote = |row: &[&str]| {
+        row[0].contains("RequestVoteResponse yes") && row.concat().contains("[sent in #")
+    };
+    assert!(lines.windows(2).any(is_late_vote), "{story:#?}");
     assert!(story.len() <= 30, "{story:#?}");
     let again = json(&["replay", hunt["token"].as_str().unwrap(), "--json"]);
     assert_eq!(again["violation"]["rule"], hunt["rule"]);

@@ -299,7 +299,7 @@ fn a_rumor_in_transit_is_not_put_out() {
 #[test]
 fn the_first_lesson_opens_on_running_servers() {
     let (_, mut app) = open("raft/first-election");
-    assert_eq!(screen(&mut app, USUAL).matches("follower").count(), 5);
+    assert_eq!(screen(&mut app, USUAL).matches("  follower").count(), 5);
 }
 
 #[test]

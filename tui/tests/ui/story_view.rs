@@ -175,7 +175,8 @@ fn a_timer_with_data_fires_from_the_menu() {
         let model = &mut story("commit/play", &[]);
         keys(model, presses);
         keys(model, "G");
-        assert_eq!(screen(model, SIZE).contains("abort"), presses != "W1", "{presses}");
+        let is_cancelled = model.session().rows().any(|row| row.title.contains("Cancel"));
+        assert_eq!(is_cancelled, presses != "W1", "{presses}");
     }
 }
 

@@ -228,6 +228,12 @@ impl Walkthrough {
         Some((last.event, last.unit))
     }
 
+    /// The indices of the units that take a step in `event`.
+    pub fn units_with_step(&self, event: u64) -> impl Iterator<Item = usize> {
+        let later = &self.steps[self.steps.partition_point(|step| step.event < event)..];
+        later.iter().take_while(move |step| step.event == event).map(|step| step.unit)
+    }
+
     /// The event at which a rule of safety or of liveness is violated.
     pub fn violation(&self) -> Option<u64> {
         let failure = safety::violation(&self.report)?;

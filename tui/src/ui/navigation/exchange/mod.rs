@@ -96,11 +96,12 @@ impl Model {
             return walkthrough.violated();
         }
         // One event can win an election and begin an entry. The votes explain more than the first messages of the entry.
+        let is_decided_now = |index: &usize| outcome_event(&walkthrough.units()[*index]) == event;
         let of_headlines = self.headlines_at(event).filter_map(|headline| headline.unit);
-        let of_headline =
-            of_headlines.max_by_key(|index| outcome_event(&walkthrough.units()[*index]) == event);
+        let of_headline = of_headlines.max_by_key(is_decided_now);
         let (latest_step, of_latest_step) = walkthrough.last_step(event)?;
-        let index = of_headline.unwrap_or(of_latest_step);
+        let decided = walkthrough.units_with_step(event).find(is_decided_now);
+        let index = of_headline.or(decided).unwrap_or(of_latest_step);
         let unit = &walkthrough.units()[index];
         let event_kind = self.mark(event)?.kind;
 

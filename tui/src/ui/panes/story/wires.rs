@@ -71,8 +71,11 @@ struct Diagram<'a> {
 /// Whether the scene is one short exchange, whose wires can be read in these columns.
 pub(super) fn are_legible(scene: &Scene, columns: Range<usize>) -> bool {
     // The wires have no sign for a heartbeat that happens to be the last event.
-    let has_cause = scene.planned_arrows.iter().any(|arrow| arrow.logged.ended == scene.cause)
-        || scene.planned_milestones.iter().any(|milestone| milestone.event == scene.cause);
+    let has_arrived =
+        |arrow: &Arrow| arrow.logged.ended == scene.cause && arrow.logged.sent < scene.cause;
+    let is_origin = |it: &Milestone| it.event == scene.cause && !it.is_outcome();
+    let has_cause = scene.planned_arrows.iter().any(has_arrived)
+        || scene.planned_milestones.iter().any(is_origin);
     has_cause
         && (1..=MAX_WIRES).contains(&scene.planned_arrows.len())
         && Axis::new(scene, columns).all_bursts <= MAX_BURSTS
