@@ -468,3 +468,12 @@ fn a_history_is_judged_as_the_run_was() {
     // Before the stale read, there was no violation.
     printed(&judge(&["raft/stale-read", "--bug", "R18", "--to", "400ms"]), 0);
 }
+
+#[test]
+fn a_screenshot_has_the_background_of_its_theme() {
+    let has_white_background = |keys| {
+        let picture = export("screenshot", &["ping/hello", "--keys", keys]);
+        picture.split("fill='").nth(1).unwrap().starts_with("#ffffff")
+    };
+    assert!(has_white_background("t") && !has_white_background("k"));
+}

@@ -18,22 +18,32 @@ const MARGIN: u16 = 12;
 pub(super) struct Terminal {
     ink: u32,
     ground: u32,
+    is_light: bool,
 }
 
 impl Terminal {
     /// The terminal for which the theme of `model` is made.
     pub(super) fn of(model: &Model) -> Self {
         if model.settings.theme == ThemeName::Light {
-            Self { ink: 0x001f_2328, ground: 0x00ff_ffff }
+            Self { ink: 0x001f_2328, ground: 0x00ff_ffff, is_light: true }
         } else {
-            Self { ink: 0x00e6_edf3, ground: 0x000d_1117 }
+            Self { ink: 0x00e6_edf3, ground: 0x000d_1117, is_light: false }
         }
     }
 
     /// The colours of a cell's text and background.
     fn colours(self, cell: &Cell) -> (u32, u32) {
-        let (ink, ground) = (rgb(cell.fg).unwrap_or(self.ink), rgb(cell.bg).unwrap_or(self.ground));
+        let ink = self.shade(cell.fg).unwrap_or(self.ink);
+        let ground = self.shade(cell.bg).unwrap_or(self.ground);
         if cell.modifier.contains(Modifier::REVERSED) { (ground, ink) } else { (ink, ground) }
+    }
+
+    /// The six hues of [`NAMED`] are too pale for a white background, so a light terminal has them at half their brightness.
+    fn shade(self, colour: Color) -> Option<u32> {
+        let is_hue = NAMED[1..=6].iter().any(|(name, _)| *name == colour);
+        let [_, red, green, blue] = rgb(colour)?.to_be_bytes();
+        let divisor = if self.is_light && is_hue { 2 } else { 1 };
+        Some(u32::from_be_bytes([0, red / divisor, green / divisor, blue / divisor]))
     }
 }
 

@@ -93,7 +93,7 @@ fn a_message_is_selected_read_and_lost_and_a_clicked_node_crashes() {
     for (keys, text) in [
         ("\x1b[B", "x lose"),
         ("v", "Message"),
-        ("q", "x lose"),
+        ("v", "x lose"),
         ("x", "+1 change"),
         ("u", "back in the previous run"),
     ] {
