@@ -419,6 +419,34 @@ fn a_message_that_waits_out_a_pause_does_not_arrive_during_it() {
 }
 
 #[test]
+fn messages_that_share_a_row_have_one_label() {
+    let set = ["nodes=5", "seed=77", "faults.pause=n3@500ms..2500ms", "loss=10%", "stop_at=3s"];
+    let model = &mut story("swim", &set);
+    while model.landmark(true).is_some() {
+        keys(model, "<Enter>");
+        let shown = screen(model, SMALL);
+        let scene = Scene::shown(model);
+        let drawn = drawn_messages(model);
+        let row_of = |arrow: &Arrow| {
+            drawn.iter().find(|it| it.address == arrow.logged.address).map(|it| it.cells[0].y)
+        };
+        for one in scene.arrows().filter(|arrow| row_of(arrow).is_some()) {
+            let shares_row = |other: &&Arrow| row_of(other) == row_of(one);
+            if scene.arrows().filter(shares_row).count() > 1 && one.fate == Fate::Handled {
+                let is_sibling = |it: &&Arrow| {
+                    (it.logged.sent, it.logged.kind, it.fate)
+                        == (one.logged.sent, one.logged.kind, Fate::Handled)
+                };
+                assert!(
+                    scene.arrows().filter(is_sibling).all(|it| it.label == one.label),
+                    "{shown}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
 fn the_success_that_ends_a_gap_is_drawn() {
     let model = &mut story("2pc", &["faults.crash=n2@voted..+1s", "stop_at=4s"]);
     let row = timeline_row(model, "served");

@@ -8,6 +8,7 @@
 //! requests, the timeout and all votes still fit.
 
 use std::cmp::{Ordering, Reverse};
+use std::collections::BTreeSet;
 use std::iter::successors;
 use std::ops::Range;
 
@@ -201,20 +202,14 @@ fn with_broadcasts(
         let has_outcome = scene.planned_milestones.iter().any(|it| row.shows(it.event));
         is_selected || has_outcome || row.shows(scene.cause) || row.shows(scene.last_event)
     };
-    // A traitor can send different values in one broadcast, and one sync can release a yes and a no.
-    let is_alike = |one: &Arrow, other: &Arrow| {
-        let have_arrived = one.logged.fate == Fate::Handled && other.logged.fate == Fate::Handled;
-        (one.logged.sent, one.logged.kind) == (other.logged.sent, other.logged.kind)
-            && one.receiver() != other.receiver()
-            && (!have_arrived || one.final_label == other.final_label)
-    };
     let mut merged: Vec<DiagramRow> = vec![];
     for row in rows {
         let last_event = merged.iter().rposition(|it| matches!(it.content, Content::Event));
         if let [arrow] = row.arrows()
             && !needs_own_row(&row)
+            && is_of_broadcast(arrow, scene)
             && let Some(first) = merged[last_event.unwrap_or(0)..].iter_mut().find(|first| {
-                let is_its_broadcast = first.arrows().iter().all(|other| is_alike(other, arrow));
+                let is_its_broadcast = first.arrows().iter().all(|it| leave_together(it, arrow));
                 !first.arrows().is_empty() && is_its_broadcast && !needs_own_row(first)
             })
             && let Content::Messages(arrows) = &mut first.content
@@ -225,6 +220,27 @@ fn with_broadcasts(
         }
     }
     merged
+}
+
+fn leave_together(one: &Arrow, other: &Arrow) -> bool {
+    (one.logged.sent, one.logged.kind) == (other.logged.sent, other.logged.kind)
+}
+
+/// Whether the messages that leave with `arrow` all say the same, as far as is known, and each to another node.
+///
+/// A traitor can send different values at once, and a node that resumes answers several requests of one sender at once.
+fn is_of_broadcast(arrow: &Arrow, scene: &Scene) -> bool {
+    let mut receivers = BTreeSet::new();
+    let mut labels = BTreeSet::new();
+    for other in scene.planned_arrows.iter().filter(|other| leave_together(arrow, other)) {
+        if other.logged.fate == Fate::Handled {
+            labels.insert(&other.final_label);
+        }
+        if !receivers.insert(other.receiver()) {
+            return false;
+        }
+    }
+    labels.len() <= 1
 }
 
 /// The `height` rows of the best ranks, in their order.
