@@ -8,7 +8,7 @@ use super::messages::{Id, Message, Note, Stamp};
 use super::process::{Order, Process};
 use super::sequencer::SEQUENCER;
 use super::{Algorithm, Broadcast};
-use crate::shared::figure::vector_time;
+use crate::shared::clocks::vector_time;
 
 pub(super) const BASE: Base = {
     let mut base = Base::of_units(UNITS);

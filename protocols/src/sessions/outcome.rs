@@ -8,7 +8,7 @@ use orrery_sim::{NodeId, WorldRef};
 
 use super::stamps::Stamps;
 use super::{Note, Process, Sessions};
-use crate::shared::figure::vector_time;
+use crate::shared::clocks::vector_time;
 
 pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Sessions>]) -> Vec<String> {
     let mut results = Results::of::<Sessions>(world, notes);

@@ -7,7 +7,7 @@ use orrery_sim::units::{Fact, Key, Purpose, TakenStep, Topic, UnitKind, UnitStep
 
 use super::message::{Body, Message};
 use super::process::{Note, Process};
-use crate::shared::figure::vector_time;
+use crate::shared::clocks::vector_time;
 
 pub(super) const BASE: Base = {
     let mut base = Base::of_units(UNITS);

@@ -7,8 +7,6 @@ use serde::Serialize;
 use orrery_sim::figure::{Cell, Stage, Tone};
 use orrery_sim::{Kind, Labelled, NodeId, Protocol};
 
-use super::clocks::VectorClock;
-
 /// The most items that a label or a cell lists.
 const FEW: usize = 5;
 
@@ -108,17 +106,6 @@ pub(crate) fn ballot_of(round: impl Display, owner: NodeId) -> String {
 /// A vector clock by its entries: `[n1:2 n3:1]`.
 pub fn vector(entries: impl Iterator<Item = (impl Display, u64)>) -> String {
     format!("[{}]", or(joined(entries.map(|(id, count)| format!("{id}:{count}")), " "), ""))
-}
-
-/// A vector time among so many nodes, as a sentence has it: `(2,0,1)`. A long one names its entries above zero: `(n1:2,n12:1)`.
-pub(crate) fn vector_time(vector: &VectorClock<NodeId>, nodes: u32) -> String {
-    const MAX_POSITIONS: u32 = 8;
-    let entries: Vec<String> = if nodes <= MAX_POSITIONS {
-        NodeId::all(nodes).map(|id| vector.get(id).to_string()).collect()
-    } else {
-        vector.entries().map(|(id, count)| format!("{id}:{count}")).collect()
-    };
-    format!("({})", entries.join(","))
 }
 
 /// The colour of what a node has written or proposed.

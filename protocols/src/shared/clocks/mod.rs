@@ -18,4 +18,5 @@ mod vector;
 pub use dotted::{Dot, Dotted};
 pub use hybrid::Hybrid;
 pub use lamport::Lamport;
+pub(crate) use vector::vector_time;
 pub use vector::{Causality, VectorClock};

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use orrery_sim::NodeId;
 use serde::{Deserialize, Serialize};
 
 /// The causal relation between two events or two versions.
@@ -84,4 +85,15 @@ impl<K: Ord> FromIterator<(K, u64)> for VectorClock<K> {
     fn from_iter<I: IntoIterator<Item = (K, u64)>>(entries: I) -> Self {
         Self(entries.into_iter().filter(|(_, count)| 0 < *count).collect())
     }
+}
+
+/// A vector time among so many nodes, as a sentence has it: `(2,0,1)`. A long one names its entries above zero: `(n1:2,n12:1)`.
+pub(crate) fn vector_time(vector: &VectorClock<NodeId>, nodes: u32) -> String {
+    const MAX_POSITIONS: u32 = 8;
+    let entries: Vec<String> = if nodes <= MAX_POSITIONS {
+        NodeId::all(nodes).map(|id| vector.get(id).to_string()).collect()
+    } else {
+        vector.entries().map(|(id, count)| format!("{id}:{count}")).collect()
+    };
+    format!("({})", entries.join(","))
 }
