@@ -130,12 +130,11 @@ pub(super) fn compare(
         table::tell(&rows, &seeds, &environment::command(), output)?;
     }
     if let Some(statistic) = plotted.first() {
-        let plots = match &arguments.vary {
-            Some(vary) => plots_of_means(&plotted, &counted, &rows, (&vary.key, &values)),
-            None => {
-                let entries = counted.iter().map(|(name, counts)| (name.as_str(), counts));
-                Plot::distributions(statistic, &entries.collect::<Vec<_>>())
-            }
+        let plots = if let Some(vary) = &arguments.vary {
+            plots_of_means(&plotted, &counted, &rows, (&vary.key, &values))
+        } else {
+            let entries = counted.iter().map(|(name, counts)| (name.as_str(), counts));
+            Plot::distributions(statistic, &entries.collect::<Vec<_>>())
         };
         return arguments.plot.show(&plots, exit, output);
     }
