@@ -42,7 +42,10 @@ pub(super) fn measure(
         }
     }
     measurements([
-        ("messages_per_broadcast", (messages * 1_000).checked_div(finished).filter(|_| is_known)),
+        (
+            "messages_per_broadcast",
+            if is_known { (messages * 1_000).checked_div(finished) } else { None },
+        ),
         ("delivery_time", nanos.checked_div(finished)),
     ])
 }

@@ -87,7 +87,8 @@ impl ClocksTellOrder {
             return Err(("Vectors Are Causes", fact));
         }
         if stamps.hybrid.time != booked.latest {
-            let (stamped, due) = (milliseconds(stamps.hybrid.time), milliseconds(booked.latest));
+            let stamped = milliseconds(stamps.hybrid.time);
+            let due = milliseconds(booked.latest);
             let fact = format!("{event:?} says {stamped}; the latest it can know of is {due}");
             return Err(("Hybrid Time", fact));
         }

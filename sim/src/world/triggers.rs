@@ -358,7 +358,8 @@ impl<N: Node> World<N> {
         for watch in &mut watching {
             let item = &items[watch.item];
             let Trigger::When(predicate) = &item.trigger else { continue };
-            let inside = item.action.crashes_after().filter(|_| !item.crashes_after_write());
+            let inside =
+                if item.crashes_after_write() { None } else { item.action.crashes_after() };
             if inside.is_some() == is_before && self.trigger_fires(watch, predicate, is_before) {
                 fired.push((watch.item, inside));
                 if matches!(item.action, Action::Moment) {

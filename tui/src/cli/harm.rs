@@ -138,10 +138,10 @@ impl Harm {
 /// A script can miss a goal such as "n3 proposes red" without any harm. So a missed goal does not count for a bug whose known harm is
 /// a violation of safety.
 fn shows_harm(report: &Report, bugs: &[Bug]) -> bool {
-    let Some(failure) = report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)
-    else {
+    let Some(failure) = &report.violation else { return false };
+    if report.verdict != Verdict::Fail {
         return false;
-    };
+    }
     let may_stall = |bug: &Bug| bug.breaks.contains(&"liveness") || harms::of(bug).is_none();
     !failure.is_goal() || bugs.iter().any(may_stall)
 }

@@ -322,7 +322,8 @@ fn tell_files(resolved: &Resolved, files: &Files<'_>, output: &mut Output) -> Re
 
 /// Proposes the checks of the history that the run itself makes. Any other model would judge a promise that nobody has made.
 fn tell_checks(resolved: &Resolved, history: &Path, output: &mut Output) -> Result<(), CliError> {
-    let (command, path) = (environment::command(), shell_path(history));
+    let command = environment::command();
+    let path = shell_path(history);
     let mut checks = resolved.case.checks.judged().peekable();
     if checks.peek().is_none() {
         output.line("            This scenario names no consistency model for them.")?;

@@ -135,7 +135,8 @@ fn text(run: &[(u16, &Cell)], top: u16, terminal: Terminal) -> Option<String> {
     ];
     let style = styles.map(|(flag, style)| if cell.modifier.contains(flag) { style } else { "" });
     let text = escaped(&run.iter().map(|(_, cell)| cell.symbol()).collect::<String>());
-    let (ink, style) = (terminal.colours(cell).0, style.concat());
+    let (ink, _) = terminal.colours(cell);
+    let style = style.concat();
     Some(format!(
         "<text x='{x}' y='{y}' textLength='{width}' fill='#{ink:06x}'{style}>{text}</text>"
     ))

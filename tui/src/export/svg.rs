@@ -191,7 +191,8 @@ fn event(row: &Row, canvas: &mut Canvas, lines: &mut Vec<String>) {
         ));
     }
     if let Some(rule) = &row.violation {
-        let (y, rule) = (y.unwrap_or(TOP), escaped(&rule.to_string()));
+        let y = y.unwrap_or(TOP);
+        let rule = escaped(&rule.to_string());
         lines.push(format!(
             "<circle class=\"v\" cx=\"{x}\" cy=\"{y}\" r=\"7\"><title>{rule}</title></circle><text x=\"{}\" y=\"44\" text-anchor=\"end\" style=\"fill:#c4281f\">{rule}</text>",
             x + 20

@@ -190,7 +190,11 @@ impl<'a> Run<'a> {
                     && causality.covers(unit.first().event)
             });
             let requested = successes.clone().take(TYPICAL_AMONG).find(|it| self.is_requested(it));
-            requested.filter(|_| kind.purpose == Purpose::Log).or_else(|| successes.next())
+            if kind.purpose == Purpose::Log && requested.is_some() {
+                requested
+            } else {
+                successes.next()
+            }
         };
         self.log.kinds.iter().filter_map(example_of).collect()
     }

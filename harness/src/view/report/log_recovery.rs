@@ -214,7 +214,8 @@ impl<'a> Run<'a> {
             return replaced_at(deletion.mark);
         }
         // The text of an entry's first step is its command. Without one, nothing tells whether two entries are the same.
-        let (own, winner) = (entry.first(), winner?);
+        let own = entry.first();
+        let winner = winner?;
         if own.taken.text.is_empty() {
             return None;
         }

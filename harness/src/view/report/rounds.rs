@@ -31,7 +31,8 @@ struct Group<'a> {
 pub(super) fn add_sent(marks: &mut Vec<Mark>, mark: Mark) {
     let recent = marks.iter_mut().rev().take(MAX_INTERLEAVED);
     let same = recent.take_while(|earlier| earlier.event == mark.event).find(|earlier| {
-        let (one, other) = (&earlier.taken, &mark.taken);
+        let one = &earlier.taken;
+        let other = &mark.taken;
         one.step == other.step && one.key == other.key && one.text == other.text
     });
     match same {

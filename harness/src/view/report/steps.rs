@@ -212,7 +212,8 @@ impl Run<'_> {
     /// In a report, the timeout before an attempt is mentioned with the attempt's outcome.
     fn timeout_before(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Wait> {
         let step = mark.taken.step;
-        let template = step.detail.or(step.sentence.filter(|_| !unit.is_attempt()))?;
+        let sentence = if unit.is_attempt() { None } else { step.sentence };
+        let template = step.detail.or(sentence)?;
         if template.starts_with("{who} ") { self.wait_before(unit, mark) } else { None }
     }
 

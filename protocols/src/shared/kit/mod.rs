@@ -77,7 +77,10 @@ pub fn sent<N: Node>(world: WorldRef<'_, N>, kinds: &[&str]) -> Option<i64> {
 /// The node that has had the only crash of a run, if it is still down. A sweep keeps its last state, and that of no other crash.
 fn only_victim<N: Node>(world: WorldRef<'_, N>) -> Option<NodeId> {
     let mut victims = NodeId::all(world.node_count()).filter(|id| world.incarnation(*id) > 0);
-    let victim = victims.next().filter(|_| victims.next().is_none())?;
+    let victim = victims.next()?;
+    if victims.next().is_some() {
+        return None;
+    }
     (world.incarnation(victim) == 1 && world.node(victim).is_none()).then_some(victim)
 }
 

@@ -161,7 +161,7 @@ impl Registration for Voting {
         let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
         // Until all units are accepted, some of the copies are those of the others.
         let is_finished = units == world.config(SERVER).units as usize;
-        let copies = sent(world, &["Compute"]).filter(|_| is_finished);
+        let copies = if is_finished { sent(world, &["Compute"]) } else { None };
         let copies = copies.and_then(|copies| copies.try_into().ok());
         vec![
             ("accepted_wrong", ratio(wrong, units)),

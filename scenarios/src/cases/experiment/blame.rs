@@ -19,8 +19,8 @@ const SPARE_EVENTS: u64 = 20_000;
 impl Trial<'_> {
     /// The note for a run that has failed with `report`, if faults outside the model have caused that.
     pub fn blame(&self, report: &Report) -> Option<String> {
-        let failure = report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)?;
-        if !self.overrides.iter().any(may_be_fault) {
+        let failure = report.violation.as_ref()?;
+        if report.verdict != Verdict::Fail || !self.overrides.iter().any(may_be_fault) {
             return None;
         }
         let excess = self.excess(self.overrides)?;

@@ -54,7 +54,9 @@ fn with_lists(stated: &Json, subject: &Subject) -> Json {
     let defaults = defaults.unwrap_or_default();
     let mut parameters = stated.clone();
     for (key, value) in parameters.as_object_mut().into_iter().flatten() {
-        if let Some(text) = value.as_str().filter(|_| defaults[key].is_array()) {
+        if defaults[key].is_array()
+            && let Some(text) = value.as_str()
+        {
             let items = text.trim_matches(['[', ']']).split(',').map(str::trim);
             let item = |word: &str| word.parse::<u64>().map_or_else(|_| word.into(), Json::from);
             *value = items.map(item).collect();

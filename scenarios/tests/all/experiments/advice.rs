@@ -16,7 +16,9 @@ fn note_on<T>(
 ) -> T {
     let report = run(&case(name, settings));
     assert_eq!(report.verdict, verdict, "{name} {settings:?}");
-    let (scenario, registry, set) = (load(name), registry(), overrides(settings));
+    let scenario = load(name);
+    let registry = registry();
+    let set = overrides(settings);
     note(Trial::new(&scenario, &registry, report.seed, &set, &[]), &report)
 }
 
@@ -106,7 +108,8 @@ fn an_error_offers_all_names_of_its_algorithm_and_no_others() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn no_run_uses_a_name_that_its_errors_hide() {
-    let (catalogue, registry) = (Catalogue::builtin(), registry());
+    let catalogue = Catalogue::builtin();
+    let registry = registry();
     let mut mistakes = vec![];
     for name in catalogue.base_names() {
         let settings = ["duration=3s", "faults.crash=n1@500ms..1500ms", "loss=10%"];

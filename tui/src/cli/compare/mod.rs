@@ -295,9 +295,10 @@ fn ratio(stats: &BTreeMap<String, Summary>, of: &str, per: &str) -> Option<f64> 
 /// A cost for each completed operation. `idle` is the part of that cost, in all runs together, that no operation has caused.
 #[expect(clippy::float_arithmetic, clippy::cast_precision_loss, reason = "a printed decimal")]
 fn per_operation(stats: &BTreeMap<String, Summary>, cost: &str, idle: u64) -> Option<f64> {
-    let (cost, operations) = (stats.get(cost)?, stats.get("operations")?.mean);
+    let cost = stats.get(cost)?;
+    let operations = stats.get("operations")?.mean;
     let of_work = (cost.mean - idle as f64 / cost.n as f64).max(0.0);
-    (0.0 < operations).then(|| of_work / operations)
+    if operations > 0.0 { Some(of_work / operations) } else { None }
 }
 
 /// The verdicts, from the best to the worst.

@@ -181,7 +181,7 @@ fn tally<T: Copy + 'static>(
 ) -> Vec<Line> {
     let is_split = |row: &Row| {
         let mut counts = outcomes.iter().filter_map(|(_, outcome)| count(row, *outcome));
-        counts.any(|runs| 0 < runs && runs < row.runs())
+        counts.any(|runs| runs > 0 && runs < row.runs())
     };
     if !rows.iter().any(is_split) {
         let outcomes = outcomes.to_vec();

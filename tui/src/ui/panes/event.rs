@@ -59,7 +59,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let headline = headline(model, row, theme);
     lines.push(theme.line(Tone::Title, format!("#{} {headline}", row.number)));
     // Otherwise the narration is the headline of the screen.
-    let stories = row.narration.iter().filter(|_| model.follows_report());
+    let stories = if model.follows_report() { row.narration.iter() } else { [].iter() };
     lines.extend(
         stories.map(|story| theme.line(Tone::Story, format!("{} {story}", theme.signs.story))),
     );

@@ -37,7 +37,7 @@ fn how_it_is(node: &NodeView) -> String {
     // Only shown if it differs, because most wall clocks agree with the other clock.
     let is_wall_off = node.wall_clock.as_nanos() != node.clock.as_nanos();
     let wall_clock = is_wall_off.then(|| format!("its wall clock {:?}", node.wall_clock));
-    let inbox = (0 < node.inbox).then(|| format!("{} events wait for it", node.inbox));
+    let inbox = (node.inbox > 0).then(|| format!("{} events wait for it", node.inbox));
     let behaviour = match node.behaviour {
         Behaviour::Honest => None,
         Behaviour::Equivocate => Some("tells different nodes different things"),

@@ -150,7 +150,7 @@ impl Model {
 
     /// The identity of the selected offer. Only a picture that stands still has one.
     pub(in crate::ui) fn selection(&self) -> Option<Selection> {
-        self.drawing.selection.filter(|_| !self.is_animating() && !self.play.is_on)
+        if self.is_animating() || self.play.is_on { None } else { self.drawing.selection }
     }
 
     /// Whether the list has this offer. A message in a later row of the diagram may not have been sent yet.
@@ -161,7 +161,7 @@ impl Model {
     /// Selects an offer, if the list has it. Details that show the selection follow it.
     pub(in crate::ui) fn select(&mut self, selection: Option<Selection>) {
         self.play.is_on = false;
-        self.drawing.selection = selection.filter(|_| self.is_offered(selection));
+        self.drawing.selection = if self.is_offered(selection) { selection } else { None };
         if self.reading.is_some() {
             self.read_selection();
         }

@@ -61,7 +61,7 @@ fn learned(note: &Fact) -> Option<usize> {
     let has_index =
         ["Committed", "Applied", "Chosen", "Performed", "Installed"].contains(&note.kind());
     let field = ["index", "slot", "through"].into_iter().find(|it| note.value.field(it).is_some());
-    Some(int(&note.value, field.filter(|_| has_index)?) as usize)
+    if has_index { Some(int(&note.value, field?) as usize) } else { None }
 }
 
 fn check_catch_up(run: &Run, line: &Line, [who, target, kinds, senders]: [&str; 4]) -> Checked {

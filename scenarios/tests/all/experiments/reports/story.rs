@@ -189,7 +189,7 @@ fn check_fold(
     // The printed times are too coarse to say which units end before that fault.
     let limit = run.faults.iter().rfind(|fault| Some(run.clock(fault.event)) == next_fault);
     // A line that names its unit can last beyond a repair.
-    let limit = limit.filter(|_| fits("<n> <any>", &line.text));
+    let limit = if fits("<n> <any>", &line.text) { limit } else { None };
     let limit = limit.map_or(u64::MAX, |fault| run.time(fault.event));
     let is_free = |place: usize| {
         !told[place].is_folded

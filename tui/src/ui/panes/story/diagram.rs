@@ -85,7 +85,9 @@ pub(super) fn draw(model: &Model, theme: &Theme, scene: &Scene, pen: &mut Pen<'_
         let first_of_row = drawn.messages.len();
         drawn.messages.extend(messages);
         diagram.draw_margin(row, &drawn.messages[first_of_row..], y, pen);
-        if let Some(position) = pen.position(0, y).filter(|_| row.event <= model.last()) {
+        if row.event <= model.last()
+            && let Some(position) = pen.position(0, y)
+        {
             drawn.events.push((position.y, row.event));
         }
     }

@@ -69,7 +69,8 @@ pub(super) enum Form {
 /// Arranges `area`.
 pub(super) fn arrange(table: &Table<'_>, scene: &Scene, area: Rect) -> Arrangement {
     let model = table.model;
-    let (width, height) = (usize::from(area.width), usize::from(area.height));
+    let width = usize::from(area.width);
+    let height = usize::from(area.height);
     if model.drawing.is_hidden || model.is_zoomed {
         return below(table, Grid::default(), area);
     }
@@ -134,7 +135,8 @@ struct Room<'a> {
 
 impl Room<'_> {
     fn with_wires(&self, scene: &Scene) -> Option<Arrangement> {
-        let (width, height) = (usize::from(self.area.width), usize::from(self.area.height));
+        let width = usize::from(self.area.width);
+        let height = usize::from(self.area.height);
         if width < MIN_WIDTH_FOR_WIRES || !self.table.model.shows_exchange() {
             return None;
         }

@@ -345,10 +345,11 @@ fn fold(model: &Model, event: u64) -> Option<Range<usize>> {
         return None;
     }
     let stretch = index.routine_around(event)?;
-    let near = (cursor.saturating_sub(2)..=cursor + 2).filter(|_| stretch.contains(&cursor));
+    let near = if stretch.contains(&cursor) { cursor.saturating_sub(2)..cursor + 3 } else { 0..0 };
     let marked = model.branches.here().marks.keys().copied();
     let cause = super::scene::before_syncs(model, cursor);
-    let (mut first, mut last) = (*stretch.start(), *stretch.end());
+    let mut first = *stretch.start();
+    let mut last = *stretch.end();
     for kept in near.chain(index.violation()).chain(marked).chain([cause]) {
         match kept.cmp(&event) {
             Ordering::Less => first = first.max(kept + 1),

@@ -36,7 +36,8 @@ pub(super) fn draw(model: &Model, theme: &Theme, timeline: &Chart, pen: &mut Pen
         let end = timeline.time_at(x).as_nanos();
         let known = moments.partition_point(|moment| moment.time_ns <= end);
         let Some(moment) = moments[..known].last() else { continue };
-        let (same, all) = (moment.endings.same, moment.endings.all().max(1));
+        let same = moment.endings.same;
+        let all = moment.endings.all().max(1);
         let tone = if same == all { Tone::Bad } else { Tone::Plain };
         pen.put(x, y, tone, theme.signs.levels[(same * top / all) as usize]);
         if known == moments.len() {
