@@ -8,3 +8,4 @@ pub use crate::monitors::words::{
     rough, seconds, span,
 };
 pub use crate::support::value::difference::{Difference, differences};
+pub use crate::support::value::parts::{Container, Label, Part, Shape};

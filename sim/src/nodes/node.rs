@@ -15,6 +15,7 @@ use crate::support::data::Data;
 use crate::support::digest::{Digest, DigestError};
 use crate::support::id::{NodeId, OperationId};
 use crate::support::measure::{Kind, size_of};
+use crate::support::value::parts::Part;
 
 /// The data types of one protocol. A protocol that does not need one of them uses `()`, or leaves it out of [`protocol!`](crate::protocol).
 pub trait Protocol: Clone + std::fmt::Debug + PartialEq + Eq + Send + Sync + 'static {
@@ -290,6 +291,12 @@ pub trait Node: Sized + Serialize + 'static {
     #[doc(hidden)]
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError> {
         digest.feed(self)
+    }
+
+    /// Its state, to look at a part of it. Do not override it: only [`erased`](crate::erased) nodes do, which keep their type behind it.
+    #[doc(hidden)]
+    fn as_part(&self) -> &dyn Part {
+        self
     }
 }
 

@@ -1,502 +1,269 @@
-//! Updates the tree of a value to that of changed data and records each change. Nothing is built where nothing has
-//! changed, because a node usually changes only a few leaves of a large state.
+//! Follows the state of a node from event to event, and finds its changes.
+//!
+//! An event usually changes a few leaves of a large state, and building the tree of that state takes a hundred times as long as the
+//! event. So each part of the state is only hashed, and the search descends into the parts whose hash has changed. If a Raft server
+//! appends an entry, the search descends into its log, and builds the tree of that one entry.
 
-use std::fmt;
-
-use serde::ser::{self, Serialize, SerializeMap, Serializer};
+use std::ops::Range;
 
 use orrery_sim::Value;
+use orrery_sim::internal::{Container, Label, Part, Shape};
 
-use super::patch::{Edit, Patch, Step, compare_lists, compare_maps};
-use super::tree::Tree;
+use super::patch::{Patch, Step, compare, compare_lists, compare_maps};
 
-/// Updates `tree`, which may come from an earlier version of `data`. Of long lists it shows the last
-/// [`most`](Value::brief) elements. Returns the changes.
-pub(super) fn follow<T: Serialize + ?Sized>(tree: &mut Value, data: &T, most: usize) -> Vec<Patch> {
-    let mut notes = Notes { at: vec![], patches: vec![], is_strict: false, most };
-    // Only a strict comparison can fail.
-    let _ = notes.follow(tree, data);
-    notes.patches
-}
-
-/// The key that stands for the entries of a map that are left out.
-const ELLIPSIS: &str = "...";
-
-/// The current position in the tree, and the changes found so far.
-struct Notes {
-    at: Vec<Step>,
-    patches: Vec<Patch>,
-    /// Whether to stop at the first difference without changing anything.
-    is_strict: bool,
-    /// How many elements of a long list are shown.
+/// The last known state of a node.
+pub(super) struct Followed {
+    tree: Value,
+    outline: Option<Box<Outline>>,
+    /// How many elements of a long list are [shown](Value::brief).
     most: usize,
 }
 
-impl Notes {
-    fn tree<T: Serialize + ?Sized>(&self, data: &T) -> Value {
-        Value::brief(data, self.most)
+impl Followed {
+    pub(super) fn new(state: &dyn Part, most: usize) -> Self {
+        Self { tree: state.tree(most), outline: None, most }
     }
 
-    /// How many elements of a list or map are left out, and how many entries its tree has.
-    fn places(&self, length: Option<usize>) -> (usize, Option<usize>) {
-        let left_out = length.map_or(0, |length| Value::left_out(length, self.most));
-        let ellipsis = usize::from(0 < left_out);
-        (left_out, length.map(|length| length - left_out + ellipsis))
+    pub(super) const fn tree(&self) -> &Value {
+        &self.tree
     }
 
-    fn follow<T: Serialize + ?Sized>(&mut self, tree: &mut Value, data: &T) -> Result<(), Differs> {
-        let (depth, count) = (self.at.len(), self.patches.len());
-        let walked = data.serialize(Follower { tree, notes: self });
-        if walked.is_ok() || self.is_strict {
-            return walked;
+    /// Updates the tree to `state`, and returns the changes.
+    pub(super) fn follow(&mut self, state: &dyn Part) -> Vec<Patch> {
+        let mut search = Search { at: vec![], patches: vec![], most: self.most };
+        search.follow(&mut self.tree, &mut self.outline, state);
+        search.patches
+    }
+}
+
+/// The direct parts of some data.
+struct Outline {
+    shape: Shape,
+    parts: Vec<Hashed>,
+}
+
+/// One part of an [`Outline`].
+struct Hashed {
+    name: Name,
+    fingerprint: u128,
+    /// Its own parts. They are known once it has changed.
+    outline: Option<Box<Outline>>,
+}
+
+/// A [`Label`] that can be kept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Name {
+    Field(&'static str),
+    /// The fingerprint of a key.
+    Key(u128),
+    None,
+}
+
+impl Hashed {
+    fn is_like(&self, other: &Self) -> bool {
+        self.fingerprint == other.fingerprint && self.name == other.name
+    }
+}
+
+impl Outline {
+    /// `None` for a leaf. The data has about `length` parts.
+    fn of(data: &dyn Part, most: usize, length: usize) -> Option<Self> {
+        let mut parts = Vec::with_capacity(length);
+        let shape = data.split(most, &mut |label, part| {
+            let name = match label {
+                Label::Field(name) => Name::Field(name),
+                Label::Key(key) => Name::Key(key.fingerprint(most)),
+                Label::None => Name::None,
+            };
+            parts.push(Hashed { name, fingerprint: part.fingerprint(most), outline: None });
+        })?;
+        Some(Self { shape, parts })
+    }
+}
+
+/// Which parts of an old outline correspond to which of a new one. Those between `first` and `last` are replaced.
+///
+/// From `[a b z]` to `[a c d z]`, one part at each end corresponds. From `[a b z]` to `[a c z]`, all three do, and `b` has changed.
+#[derive(Clone, Copy)]
+struct Pairing {
+    /// So many parts at the beginning have the same place in both. They may have changed.
+    first: usize,
+    /// So many parts at the end are unchanged.
+    last: usize,
+}
+
+impl Pairing {
+    /// `None` if the two are too different to be compared part by part.
+    fn of(old: &Outline, new: &Outline) -> Option<Self> {
+        if old.shape != new.shape {
+            return None;
         }
-        // This part has another type now, which includes all changes found inside of it.
-        self.at.truncate(depth);
-        let has_changed = self.patches.len() != count;
-        self.patches.truncate(count);
-        let new = self.tree(data);
-        if has_changed || new != *tree {
-            self.patches.push(Patch(self.at.clone(), Edit::To(Tree(new.clone()))));
-            *tree = new;
+        let is_as_long = old.parts.len() == new.parts.len();
+        let pairs = old.parts.iter().zip(&new.parts);
+        let first = if new.shape.container == Container::List && !is_as_long {
+            pairs.take_while(|(old, new)| old.is_like(new)).count()
+        } else {
+            pairs.take_while(|(old, new)| old.name == new.name).count()
+        };
+        let has_same_names = is_as_long && first == new.parts.len();
+        if matches!(new.shape.container, Container::Struct(_)) && !has_same_names {
+            return None;
         }
-        Ok(())
+        let from_end = old.parts[first..].iter().rev().zip(new.parts[first..].iter().rev());
+        let last = from_end.take_while(|(old, new)| old.is_like(new)).count();
+        Some(Self { first, last })
+    }
+}
+
+/// The current position in the tree, and the changes found so far.
+struct Search {
+    at: Vec<Step>,
+    patches: Vec<Patch>,
+    most: usize,
+}
+
+impl Search {
+    /// Updates `tree` and `outline`, which describe an earlier version of `data`.
+    fn follow(&mut self, tree: &mut Value, outline: &mut Option<Box<Outline>>, data: &dyn Part) {
+        let old = outline.take();
+        let length = old.as_ref().map_or(0, |old| old.parts.len() + 1);
+        let mut new = Outline::of(data, self.most, length);
+        let is_updated = match (old, &mut new) {
+            (Some(old), Some(new)) => self.follow_parts(tree, *old, new, data),
+            _ => false,
+        };
+        if !is_updated {
+            let new_tree = data.tree(self.most);
+            compare(tree, &new_tree, &mut self.at, &mut self.patches);
+            *tree = new_tree;
+        }
+        *outline = new.map(Box::new);
     }
 
-    fn follow_at<T: Serialize + ?Sized>(
+    /// Updates `tree` part by part, and returns whether that was possible.
+    fn follow_parts(
         &mut self,
-        step: Step,
         tree: &mut Value,
-        data: &T,
-    ) -> Result<(), Differs> {
-        self.at.push(step);
-        self.follow(tree, data)?;
-        self.at.pop();
-        Ok(())
-    }
+        mut old: Outline,
+        new: &mut Outline,
+        data: &dyn Part,
+    ) -> bool {
+        let Some(pairing) = Pairing::of(&old, new) else { return false };
+        // The tree has one more entry, which says how many are left out.
+        let offset = usize::from(new.shape.left_out > 0);
+        let container = match (new.shape.variant, tree) {
+            (Some(_), Value::Variant(_, container)) => &mut **container,
+            (_, container) => container,
+        };
+        // A part that refuses to be serialized turns the whole tree into the text of its error.
+        if number_of_parts(container) != Some(offset + old.parts.len()) {
+            return false;
+        }
+        let has_changed = hand_over(&mut old, new, pairing);
+        if !has_changed {
+            return true;
+        }
 
-    /// Whether the data equals the tree. Changes nothing.
-    fn is_same<T: Serialize + ?Sized>(&mut self, tree: &mut Value, data: &T) -> bool {
-        let (depth, was_strict) = (self.at.len(), std::mem::replace(&mut self.is_strict, true));
-        let walked = self.follow(tree, data);
+        let depth = self.at.len();
+        self.at.extend(new.shape.variant.map(Step::name));
+        let most = self.most;
+        let added_places = pairing.first..new.parts.len() - pairing.last;
+        let mut added = vec![];
+        let mut place = 0;
+        data.split(most, &mut |label, part| {
+            if added_places.contains(&place) {
+                added.push(entry(label, part, most));
+            } else if place < pairing.first
+                && old.parts[place].fingerprint != new.parts[place].fingerprint
+                && let Some((step, part_tree)) = part_at(container, offset + place)
+            {
+                self.at.push(step);
+                self.follow(part_tree, &mut new.parts[place].outline, part);
+                self.at.pop();
+            }
+            place += 1;
+        });
+        let removed = offset + pairing.first..offset + old.parts.len() - pairing.last;
+        self.replace(container, removed, added);
         self.at.truncate(depth);
-        self.is_strict = was_strict;
-        walked.is_ok()
+        true
     }
 
-    /// Fails in a strict comparison, because a list or map has changed from some position on.
-    const fn may_change(&self) -> Result<(), Differs> {
-        same(!self.is_strict)
-    }
-}
-
-/// The data differs from the tree.
-#[derive(Debug)]
-struct Differs;
-
-impl fmt::Display for Differs {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("it differs")
-    }
-}
-
-impl std::error::Error for Differs {}
-
-impl ser::Error for Differs {
-    fn custom<T: fmt::Display>(_: T) -> Self {
-        Self
-    }
-}
-
-const fn same(is_same: bool) -> Result<(), Differs> {
-    if is_same { Ok(()) } else { Err(Differs) }
-}
-
-/// Whether two names are equal. Usually both are the same constant, so that their texts need not be compared.
-fn is_name(known: &str, name: &str) -> bool {
-    std::ptr::eq(known, name) || known == name
-}
-
-/// A serializer that updates the tree to the data. It fails if the two are too different to be compared part by part.
-struct Follower<'a> {
-    tree: &'a mut Value,
-    notes: &'a mut Notes,
-}
-
-impl<'a> Follower<'a> {
-    fn integer(self, number: i128) -> Result<(), Differs> {
-        same(*self.tree == Value::Int(number))
-    }
-
-    fn text(self, text: &str) -> Result<(), Differs> {
-        same(matches!(self.tree, Value::Text(known) if known == text))
-    }
-
-    fn unit(self, name: &str) -> Result<(), Differs> {
-        same(
-            matches!(self.tree, Value::Variant(variant, inner) if is_name(variant, name) && **inner == Value::Null),
-        )
-    }
-
-    /// The content of the variant with this name.
-    fn inner(self, name: &str) -> Result<(&'a mut Value, &'a mut Notes), Differs> {
-        match self.tree {
-            Value::Variant(variant, inner) if is_name(variant, name) => {
-                Ok((&mut **inner, self.notes))
-            }
-            _ => Err(Differs),
+    /// Replaces entries of a list or map.
+    fn replace(
+        &mut self,
+        container: &mut Value,
+        removed: Range<usize>,
+        added: Vec<(Value, Value)>,
+    ) {
+        let Self { at, patches, .. } = self;
+        if let Value::Map(entries) = container {
+            compare_maps(&entries[removed.clone()], &added, removed.start, at, patches);
+            entries.splice(removed, added);
+        } else if let Value::List(elements) = container {
+            let added: Vec<Value> = added.into_iter().map(|(_, element)| element).collect();
+            compare_lists(&elements[removed.clone()], &added, removed.start, at, patches);
+            elements.splice(removed, added);
         }
     }
-
-    fn list(self, leaves: usize, length: Option<usize>) -> Result<List<'a>, Differs> {
-        let Value::List(items) = self.tree else { return Err(Differs) };
-        let is_as_long = length == Some(items.len());
-        Ok(List { items, place: 0, is_as_long, rest: None, leaves, skip: 0, notes: self.notes })
-    }
-
-    /// A list whose first elements may be left out.
-    fn long_list(self, length: Option<usize>) -> Result<List<'a>, Differs> {
-        let (left_out, places) = self.notes.places(length);
-        let mut list = self.list(0, places)?;
-        if 0 < left_out {
-            list.item(&Value::ellipsis(left_out))?;
-            list.skip = left_out;
-        }
-        Ok(list)
-    }
-
-    fn fields(self, leaves: usize, name: &str) -> Result<Fields<'a>, Differs> {
-        match self.tree {
-            Value::Struct(type_name, fields) if is_name(type_name, name) => {
-                Ok(Fields { known: fields, place: 0, leaves, notes: self.notes })
-            }
-            _ => Err(Differs),
-        }
-    }
-
-    /// The follower one step further down, at the variant with this name.
-    fn at_variant(self, name: &'static str) -> Result<Follower<'a>, Differs> {
-        let (tree, notes) = self.inner(name)?;
-        notes.at.push(Step::name(name));
-        Ok(Follower { tree, notes })
-    }
 }
 
-/// Methods of [`Follower`] for one integer type each.
-macro_rules! integers {
-    ($($method:ident: $type:ty),* $(,)?) => {
-        $(fn $method(self, number: $type) -> Result<(), Differs> {
-            self.integer(i128::from(number))
-        })*
+/// Moves what is known about the inside of each part from `old` to `new`. Returns whether the two differ.
+fn hand_over(old: &mut Outline, new: &mut Outline, pairing: Pairing) -> bool {
+    let mut has_changed = pairing.first < old.parts.len().max(new.parts.len());
+    for place in 0..pairing.first {
+        has_changed |= old.parts[place].fingerprint != new.parts[place].fingerprint;
+        new.parts[place].outline = old.parts[place].outline.take();
+    }
+    let from_end = old.parts.iter_mut().rev().zip(new.parts.iter_mut().rev());
+    for (old, new) in from_end.take(pairing.last) {
+        new.outline = old.outline.take();
+    }
+    has_changed
+}
+
+/// The trees of a part's key and of the part itself. An element of a list has the key `Null`.
+fn entry(label: Label<'_>, part: &dyn Part, most: usize) -> (Value, Value) {
+    let key = match label {
+        Label::Key(key) => key.tree(most),
+        Label::Field(_) | Label::None => Value::Null,
     };
+    (key, part.tree(most))
 }
 
-impl<'a> Serializer for Follower<'a> {
-    type Ok = ();
-    type Error = Differs;
-    type SerializeSeq = List<'a>;
-    type SerializeTuple = List<'a>;
-    type SerializeTupleStruct = List<'a>;
-    type SerializeTupleVariant = List<'a>;
-    type SerializeMap = Pairs<'a>;
-    type SerializeStruct = Fields<'a>;
-    type SerializeStructVariant = Fields<'a>;
-
-    integers! {
-        serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64,
-        serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64,
-        serialize_i128: i128,
-    }
-
-    fn serialize_u128(self, number: u128) -> Result<(), Differs> {
-        i128::try_from(number).map_or(Err(Differs), |number| self.integer(number))
-    }
-    fn serialize_bool(self, truth: bool) -> Result<(), Differs> {
-        same(*self.tree == Value::Bool(truth))
-    }
-    // States contain no floats or bytes. If one did, it would be built and compared as a whole.
-    fn serialize_f32(self, _: f32) -> Result<(), Differs> {
-        Err(Differs)
-    }
-    fn serialize_f64(self, _: f64) -> Result<(), Differs> {
-        Err(Differs)
-    }
-    fn serialize_bytes(self, _: &[u8]) -> Result<(), Differs> {
-        Err(Differs)
-    }
-    fn serialize_char(self, letter: char) -> Result<(), Differs> {
-        self.text(letter.encode_utf8(&mut [0; 4]))
-    }
-    fn serialize_str(self, text: &str) -> Result<(), Differs> {
-        self.text(text)
-    }
-    fn serialize_none(self) -> Result<(), Differs> {
-        self.serialize_unit()
-    }
-    fn serialize_some<T: Serialize + ?Sized>(self, inner: &T) -> Result<(), Differs> {
-        inner.serialize(self)
-    }
-    fn serialize_unit(self) -> Result<(), Differs> {
-        same(*self.tree == Value::Null)
-    }
-    fn serialize_unit_struct(self, name: &'static str) -> Result<(), Differs> {
-        self.unit(name)
-    }
-    fn serialize_unit_variant(self, _: &str, _: u32, variant: &str) -> Result<(), Differs> {
-        self.unit(variant)
-    }
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(
-        self,
-        name: &'static str,
-        inner: &T,
-    ) -> Result<(), Differs> {
-        match self.tree {
-            Value::Id(type_name, number) if is_name(type_name, name) => {
-                let mut plain = Value::Int(*number);
-                inner.serialize(Follower { tree: &mut plain, notes: self.notes })
-            }
-            // An integer in a newtype is an id.
-            Value::Int(_) => Err(Differs),
-            Value::Null
-            | Value::Bool(_)
-            | Value::Text(_)
-            | Value::Id(..)
-            | Value::List(_)
-            | Value::Map(_)
-            | Value::Struct(..)
-            | Value::Variant(..) => inner.serialize(self),
-        }
-    }
-    fn serialize_newtype_variant<T: Serialize + ?Sized>(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        inner: &T,
-    ) -> Result<(), Differs> {
-        let (tree, notes) = self.inner(variant)?;
-        notes.follow_at(Step::name(variant), tree, inner)
-    }
-    fn serialize_seq(self, length: Option<usize>) -> Result<List<'a>, Differs> {
-        self.long_list(length)
-    }
-    fn serialize_tuple(self, length: usize) -> Result<List<'a>, Differs> {
-        self.list(0, Some(length))
-    }
-    fn serialize_tuple_struct(self, _: &'static str, length: usize) -> Result<List<'a>, Differs> {
-        self.list(0, Some(length))
-    }
-    fn serialize_tuple_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        length: usize,
-    ) -> Result<List<'a>, Differs> {
-        self.at_variant(variant)?.list(1, Some(length))
-    }
-    fn serialize_map(self, length: Option<usize>) -> Result<Pairs<'a>, Differs> {
-        let Value::Map(known) = self.tree else { return Err(Differs) };
-        let (left_out, _) = self.notes.places(length);
-        let mut pairs =
-            Pairs { known, place: 0, rest: None, key: None, skip: 0, notes: self.notes };
-        if 0 < left_out {
-            pairs.serialize_entry(ELLIPSIS, &Value::ellipsis(left_out))?;
-            pairs.skip = left_out;
-        }
-        Ok(pairs)
-    }
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Fields<'a>, Differs> {
-        self.fields(0, name)
-    }
-    fn serialize_struct_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        _: usize,
-    ) -> Result<Fields<'a>, Differs> {
-        self.at_variant(variant)?.fields(1, variant)
+fn number_of_parts(container: &Value) -> Option<usize> {
+    match container {
+        Value::List(elements) => Some(elements.len()),
+        Value::Map(entries) => Some(entries.len()),
+        Value::Struct(_, fields) => Some(fields.len()),
+        Value::Variant(..) => Some(1),
+        Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => None,
     }
 }
 
-/// Compares a list with its tree. If the length is unchanged, it compares each element. Otherwise it compares up to the
-/// first difference and builds the rest.
-struct List<'a> {
-    items: &'a mut Vec<Value>,
-    place: usize,
-    is_as_long: bool,
-    rest: Option<Vec<Value>>,
-    /// The number of steps to leave at the end.
-    leaves: usize,
-    /// The number of elements still to be left out.
-    skip: usize,
-    notes: &'a mut Notes,
-}
-
-impl List<'_> {
-    fn item<T: Serialize + ?Sized>(&mut self, item: &T) -> Result<(), Differs> {
-        if 0 < self.skip {
-            self.skip -= 1;
-            return Ok(());
+/// The part at `place`, and the step that leads to it.
+fn part_at(container: &mut Value, place: usize) -> Option<(Step, &mut Value)> {
+    match container {
+        Value::List(elements) => Some((Step::Place(place), elements.get_mut(place)?)),
+        Value::Map(entries) => Some((Step::Place(place), &mut entries.get_mut(place)?.1)),
+        Value::Struct(_, fields) => {
+            let (name, value) = fields.get_mut(place)?;
+            Some((Step::name(name), value))
         }
-        let place = self.place;
-        self.place += 1;
-        if let Some(rest) = &mut self.rest {
-            rest.push(self.notes.tree(item));
-            return Ok(());
-        }
-        if let Some(known) = self.items.get_mut(place) {
-            if self.is_as_long {
-                return self.notes.follow_at(Step::Place(place), known, item);
-            }
-            if self.notes.is_same(known, item) {
-                return Ok(());
-            }
-        }
-        self.notes.may_change()?;
-        self.rest = Some(vec![self.notes.tree(item)]);
-        Ok(())
-    }
-
-    fn finish(self) -> Result<(), Differs> {
-        let matched = self.place - self.rest.as_ref().map_or(0, Vec::len);
-        if matched < self.items.len() || self.rest.is_some() {
-            self.notes.may_change()?;
-            let rest = self.rest.unwrap_or_default();
-            let Notes { at, patches, .. } = self.notes;
-            compare_lists(&self.items[matched..], &rest, matched, at, patches);
-            self.items.truncate(matched);
-            self.items.extend(rest);
-        }
-        self.notes.at.truncate(self.notes.at.len() - self.leaves);
-        Ok(())
+        Value::Variant(name, inner) => Some((Step::name(name), inner)),
+        Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => None,
     }
 }
-
-/// The four list-like builders of [`Follower`], which differ in the method's name only.
-macro_rules! lists {
-    ($($trait:ident::$method:ident),* $(,)?) => {
-        $(impl ser::$trait for List<'_> {
-            type Ok = ();
-            type Error = Differs;
-            fn $method<T: Serialize + ?Sized>(&mut self, item: &T) -> Result<(), Differs> {
-                self.item(item)
-            }
-            fn end(self) -> Result<(), Differs> {
-                self.finish()
-            }
-        })*
-    };
-}
-
-lists! {
-    SerializeSeq::serialize_element,
-    SerializeTuple::serialize_element,
-    SerializeTupleStruct::serialize_field,
-    SerializeTupleVariant::serialize_field,
-}
-
-/// Compares a map with its tree up to the first key that differs, and builds the rest.
-struct Pairs<'a> {
-    known: &'a mut Vec<(Value, Value)>,
-    place: usize,
-    rest: Option<Vec<(Value, Value)>>,
-    /// The key that waits for its value, if it differs from that in the tree.
-    key: Option<Value>,
-    /// The number of entries still to be left out.
-    skip: usize,
-    notes: &'a mut Notes,
-}
-
-impl SerializeMap for Pairs<'_> {
-    type Ok = ();
-    type Error = Differs;
-
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Differs> {
-        if 0 < self.skip {
-            return Ok(());
-        }
-        let known = self.known.get_mut(self.place).filter(|_| self.rest.is_none());
-        if known.is_some_and(|(known, _)| self.notes.is_same(known, key)) {
-            return Ok(());
-        }
-        self.notes.may_change()?;
-        self.key = Some(self.notes.tree(key));
-        Ok(())
-    }
-
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Differs> {
-        if 0 < self.skip {
-            self.skip -= 1;
-            return Ok(());
-        }
-        let place = self.place;
-        self.place += 1;
-        match (self.key.take(), self.known.get_mut(place)) {
-            (Some(key), _) => {
-                let value = self.notes.tree(value);
-                self.rest.get_or_insert_default().push((key, value));
-                Ok(())
-            }
-            (None, Some((_, known))) => self.notes.follow_at(Step::Place(place), known, value),
-            (None, None) => Err(Differs),
-        }
-    }
-
-    fn end(self) -> Result<(), Differs> {
-        let matched = self.place - self.rest.as_ref().map_or(0, Vec::len);
-        if matched < self.known.len() || self.rest.is_some() {
-            self.notes.may_change()?;
-            let rest = self.rest.unwrap_or_default();
-            let Notes { at, patches, .. } = self.notes;
-            compare_maps(&self.known[matched..], &rest, matched, at, patches);
-            self.known.truncate(matched);
-            self.known.extend(rest);
-        }
-        Ok(())
-    }
-}
-
-/// Compares the fields of a struct with its tree.
-struct Fields<'a> {
-    known: &'a mut [(&'static str, Value)],
-    place: usize,
-    /// The number of steps to leave at the end.
-    leaves: usize,
-    notes: &'a mut Notes,
-}
-
-/// The two struct-like builders of [`Follower`].
-macro_rules! structs {
-    ($($trait:ident),* $(,)?) => {
-        $(impl ser::$trait for Fields<'_> {
-            type Ok = ();
-            type Error = Differs;
-            fn serialize_field<T: Serialize + ?Sized>(
-                &mut self,
-                key: &'static str,
-                value: &T,
-            ) -> Result<(), Differs> {
-                let known = self.known.get_mut(self.place).filter(|(field, _)| is_name(field, key));
-                let Some((_, known)) = known else { return Err(Differs) };
-                self.place += 1;
-                self.notes.follow_at(Step::name(key), known, value)
-            }
-            fn end(self) -> Result<(), Differs> {
-                self.notes.at.truncate(self.notes.at.len() - self.leaves);
-                same(self.place == self.known.len())
-            }
-        })*
-    };
-}
-
-structs!(SerializeStruct, SerializeStructVariant);
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
     use std::collections::BTreeMap;
 
+    use proptest::collection::{btree_map, vec};
+    use proptest::proptest;
     use serde::Serialize;
+    use serde_json::json;
 
     use super::*;
 
@@ -555,31 +322,48 @@ mod tests {
         ]
     }
 
+    /// Follows the states in their order. After each, the tree and the written patches must give that state.
+    fn check_following<T: Serialize>(states: &[&T], most: usize) {
+        let mut followed = Followed::new(states[0], most);
+        let mut read_back = Value::brief(states[0], most);
+        for state in states {
+            let expected = Value::brief(state, most);
+            let patches = followed.follow(*state);
+            assert_eq!(*followed.tree(), expected);
+            assert_eq!(patches.is_empty(), read_back == expected, "{patches:?}");
+            let text = serde_json::to_string(&patches).unwrap();
+            let patches: Vec<Patch> = serde_json::from_str(&text).unwrap();
+            patches.iter().try_for_each(|patch| patch.apply(&mut read_back)).unwrap();
+            assert_eq!(read_back, expected, "{text}");
+        }
+    }
+
+    /// Goes from each state to each other one. It goes there and back several times, because each change reveals one more level of parts.
+    fn check_all_pairs<T: Serialize>(states: &[T], most: usize) {
+        for old in states {
+            for new in states {
+                check_following(&[old, new].repeat(5), most);
+            }
+        }
+    }
+
     #[test]
     fn any_state_is_followed_to_any_other() {
-        let states = states();
-        let pairs = states.iter().flat_map(|old| states.iter().map(move |new| (old, new)));
-        for (old, new) in pairs {
-            for most in [1, MAX_ITEMS] {
-                let (before, after) = (Value::brief(old, most), Value::brief(new, most));
-                let mut tree = before.clone();
-                let patches = follow(&mut tree, new, most);
-                assert_eq!(tree, after);
-                assert_eq!(patches.is_empty(), before == after, "{patches:?}");
-                let text = serde_json::to_string(&patches).unwrap();
-                let patches: Vec<Patch> = serde_json::from_str(&text).unwrap();
-                let mut made = before;
-                patches.iter().try_for_each(|patch| patch.apply(&mut made)).unwrap();
-                assert_eq!(made, after, "{text}");
-            }
+        for most in [1, MAX_ITEMS] {
+            check_all_pairs(&states(), most);
         }
     }
 
     #[test]
     fn a_small_change_is_a_small_patch() {
         let text = |old: &Node, new: &Node| {
-            serde_json::to_string(&follow(&mut Value::brief(old, MAX_ITEMS), new, MAX_ITEMS))
-                .unwrap()
+            let mut followed = Followed::new(old, MAX_ITEMS);
+            let first = followed.follow(new);
+            for _ in 0..5 {
+                followed.follow(old);
+                assert_eq!(followed.follow(new), first);
+            }
+            serde_json::to_string(&first).unwrap()
         };
         let mut old = node(leader(&[1, 2], None), &[(1, "a"); 99], &[(1, Role::Follower)]);
         let mut new = old.clone();
@@ -602,21 +386,21 @@ mod tests {
     #[test]
     fn what_grows_is_followed_at_its_end() {
         let mut grown = node(Role::Follower, &[], &[]);
-        let mut tree = Value::brief(&grown, 4);
-        let mut read_back = tree.clone();
+        let mut followed = Followed::new(&grown, 4);
+        let mut read_back = followed.tree().clone();
         for number in 0..40 {
             grown.log.push((Term(number), "entry"));
             grown.map.insert(number as u8, Role::Candidate(Term(number), 0));
-            let patches = follow(&mut tree, &grown, 4);
-            assert_eq!(tree, Value::brief(&grown, 4));
+            let patches = followed.follow(&grown);
+            assert_eq!(*followed.tree(), Value::brief(&grown, 4));
             assert!(patches.len() <= 3, "{patches:?}");
             patches.iter().try_for_each(|patch| patch.apply(&mut read_back)).unwrap();
-            assert_eq!(read_back, tree);
+            assert_eq!(read_back, *followed.tree());
         }
         grown.log.drain(..20);
         grown.map.clear();
-        follow(&mut tree, &grown, 4);
-        assert_eq!(tree, Value::brief(&grown, 4));
+        followed.follow(&grown);
+        assert_eq!(*followed.tree(), Value::brief(&grown, 4));
     }
 
     /// A type that changes its shape from one moment to the next.
@@ -644,13 +428,73 @@ mod tests {
             Any::Float(1.5),
             Any::None(()),
         ];
-        for old in &all {
-            for new in &all {
-                let mut tree = Value::of(old);
-                let patches = follow(&mut tree, new, MAX_ITEMS);
-                assert_eq!(tree, Value::of(new));
-                assert_eq!(patches.is_empty(), Value::of(old) == tree);
+        check_all_pairs(&all, MAX_ITEMS);
+        check_all_pairs(&all.map(|any| vec![any]), MAX_ITEMS);
+    }
+
+    #[test]
+    fn json_values_with_the_same_digest_are_told_apart() {
+        let all =
+            json!([0, false, null, "", [], {}, [0], [[]], {"a": 0}, {"b": 0}, [[1], 2], [[1, 2]]]);
+        let states: Vec<_> =
+            all.as_array().unwrap().iter().map(|it| json!({"log": [it]})).collect();
+        check_all_pairs(&states, MAX_ITEMS);
+    }
+
+    #[test]
+    fn a_value_that_moves_to_another_optional_field_is_a_change() {
+        #[derive(Serialize)]
+        struct Optional {
+            #[serde(skip_serializing_if = "Option::is_none")]
+            one: Option<u8>,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            other: Option<u8>,
+        }
+        let states =
+            [[Optional { one: Some(1), other: None }], [Optional { one: None, other: Some(1) }]];
+        check_all_pairs(&states, MAX_ITEMS);
+    }
+
+    #[test]
+    fn a_text_is_followed_as_a_whole_although_its_compact_form_is_a_long_list() {
+        struct Word(&'static str);
+        impl Serialize for Word {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                if serializer.is_human_readable() {
+                    return serializer.serialize_str(self.0);
+                }
+                serializer.collect_seq(self.0.bytes())
             }
+        }
+        check_all_pairs(&[[Word("leader")], [Word("reader")]], 1);
+    }
+
+    #[test]
+    fn following_a_log_reads_only_its_end() {
+        struct Counted<'a>(&'a Cell<usize>);
+        impl Serialize for Counted<'_> {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                self.0.update(|reads| reads + 1);
+                serializer.serialize_unit()
+            }
+        }
+        let reads = Cell::new(0);
+        let log: Vec<Counted<'_>> = (0..10_000).map(|_| Counted(&reads)).collect();
+        let state = (log,);
+        let mut followed = Followed::new(&state, 4);
+        followed.follow(&state);
+        reads.set(0);
+        assert_eq!(followed.follow(&state), []);
+        assert_eq!(reads.get(), 4);
+    }
+
+    proptest! {
+        #[test]
+        fn random_nested_states_are_followed(
+            states in vec(btree_map(0..6_u8, vec(0..3_u8, 0..7), 0..6), 1..20),
+            most in 1..4_usize,
+        ) {
+            check_following(&states.iter().collect::<Vec<_>>(), most);
         }
     }
 }

@@ -38,7 +38,8 @@ pub(super) enum Edit {
     Splice(usize, usize, Vec<Tree>),
 }
 
-fn compare(old: &Value, new: &Value, at: &mut Vec<Step>, patches: &mut Vec<Patch>) {
+/// Adds the `patches` that turn `old` into `new`. Both are at the position `at`.
+pub(super) fn compare(old: &Value, new: &Value, at: &mut Vec<Step>, patches: &mut Vec<Patch>) {
     if old == new {
         return;
     }

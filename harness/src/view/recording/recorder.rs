@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use orrery_sim::Digest;
-use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Ledger;
 use orrery_sim::plan::{Item, Trigger};
 
@@ -70,7 +69,7 @@ pub struct Recorder {
     runner: Runner,
     pub(crate) replay_verdict: Option<ReplayVerdict>,
     describer: Describer,
-    tracker: Tracker<AnyNode>,
+    tracker: Tracker,
     source: Source,
     checksum: Digest,
     next: Next,

@@ -1,14 +1,13 @@
-//! Finds the changes in a typed world since the last look.
+//! Finds the changes in a world since the last look.
 
 use std::collections::VecDeque;
 
-use orrery_sim::client::HistoryKind;
+use orrery_sim::client::{HistoryEntry, HistoryKind};
+use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Damage;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::{Arrival, Event, Outcome, Passage};
-use orrery_sim::{
-    Clock, Node, NodeId, Position, Protocol, SimTime, TiePolicy, Value, WallRun, World,
-};
+use orrery_sim::{Clock, Node, NodeId, Position, SimTime, TiePolicy, Value, WallRun, World};
 
 use crate::support::differing::Differing;
 use crate::view::events::describe;
@@ -19,19 +18,17 @@ use super::change::{
     Change, FlightLine, FlightsChange, NodeChange, OperationChange, OperationLine, Rebuilt,
     StateChange,
 };
-use super::follow::follow;
+use super::follow::Followed;
 use super::lines::Text;
 use super::tree::Tree;
 
-type MessageOf<N> = <<N as Node>::Protocol as Protocol>::Message;
-type Flight<N> = (SimTime, MessageAddress, MessageOf<N>);
-type RecordOf<N> = <<N as Node>::Protocol as Protocol>::Record;
+type Flight = (SimTime, MessageAddress, AnyMessage);
 
 /// The world as it was at the last look. Its size does not depend on the length of the run.
-pub(super) struct Tracker<N: Node> {
-    nodes: Vec<KnownNode<N>>,
-    in_flight: VecDeque<Flight<N>>,
-    kept_back: Vec<(MessageAddress, MessageOf<N>)>,
+pub(super) struct Tracker {
+    nodes: Vec<KnownNode>,
+    in_flight: VecDeque<Flight>,
+    kept_back: Vec<(MessageAddress, AnyMessage)>,
     closed: Vec<(NodeId, NodeId)>,
     /// The number of entries of the clients' history already reported.
     told: usize,
@@ -41,11 +38,14 @@ pub(super) struct Tracker<N: Node> {
 
 /// The known state of a node. Its journal is kept as records, because converting them to text costs more than comparing
 /// them.
-struct KnownNode<N: Node> {
+struct KnownNode {
+    /// Its view, without the state and the journal.
     view: NodeView,
+    /// `None` while it is down.
+    state: Option<Followed>,
     clock: Clock,
     wall: WallRun,
-    journal: Vec<RecordOf<N>>,
+    journal: Vec<AnyData>,
     /// The number of older records that are not shown.
     older: usize,
     damage: Vec<(usize, Damage)>,
@@ -53,11 +53,12 @@ struct KnownNode<N: Node> {
     durable: Position,
 }
 
-impl<N: Node> Tracker<N> {
+impl Tracker {
     /// Knows nothing yet about a world of `nodes` nodes.
     pub(super) fn new(nodes: u32) -> Self {
         let known = |view| KnownNode {
             view,
+            state: None,
             clock: Clock::default(),
             wall: WallRun::default(),
             journal: vec![],
@@ -77,7 +78,7 @@ impl<N: Node> Tracker<N> {
     }
 
     /// A complete description of `world`, for a reader who knows nothing yet.
-    pub(super) fn whole(world: &World<N>) -> Change {
+    pub(super) fn whole(world: &World<AnyNode>) -> Change {
         let history = world.history();
         let mut tracker = Self { told: history.len(), ..Self::new(world.node_count()) };
         let shown = snapshot::operations(history, &crate::run::notation::words::Words::VALUES);
@@ -88,7 +89,7 @@ impl<N: Node> Tracker<N> {
 
     /// The changes that the last event of `world` made. `world` must be tracing. After a panic, anything may have
     /// changed.
-    pub(super) fn event(&mut self, world: &World<N>, has_panicked: bool) -> Change {
+    pub(super) fn event(&mut self, world: &World<AnyNode>, has_panicked: bool) -> Change {
         let step = world.last();
         let (may_move, node) = match &step.event {
             _ if has_panicked => return self.everything(world),
@@ -129,7 +130,7 @@ impl<N: Node> Tracker<N> {
 
     /// Whether the last event may have released messages that were kept back. Connections do that when they time out,
     /// and when a node starts or stops.
-    fn may_have_released(&self, world: &World<N>) -> bool {
+    fn may_have_released(&self, world: &World<AnyNode>) -> bool {
         let step = world.last();
         !self.kept_back.is_empty()
             && (world.kept_back_after(self.kept_back.len()).is_none()
@@ -138,7 +139,10 @@ impl<N: Node> Tracker<N> {
     }
 
     /// Like [`Self::kept_back`], after an event that released nothing.
-    fn newly_kept_back(&mut self, world: &World<N>) -> Option<(usize, usize, Vec<FlightLine>)> {
+    fn newly_kept_back(
+        &mut self,
+        world: &World<AnyNode>,
+    ) -> Option<(usize, usize, Vec<FlightLine>)> {
         let (start, mut put) = (self.kept_back.len(), vec![]);
         for (address, message) in world.kept_back_after(start)? {
             put.push(flight(address, message, None));
@@ -147,7 +151,7 @@ impl<N: Node> Tracker<N> {
         (!put.is_empty()).then_some((start, 0, put))
     }
 
-    fn everything(&mut self, world: &World<N>) -> Change {
+    fn everything(&mut self, world: &World<AnyNode>) -> Change {
         let all = || NodeId::all(world.node_count());
         self.next_correction = all().filter_map(|id| world.next_correction(id)).min();
         Change {
@@ -162,17 +166,18 @@ impl<N: Node> Tracker<N> {
 
     /// The number of things held, each counted by its parts.
     pub(super) fn size(&self) -> usize {
-        let of_node = |known: &KnownNode<N>| {
+        let of_node = |known: &KnownNode| {
             let view = &known.view;
             let lists = view.timers.len() + view.unsynced.len() + view.waiting.len();
-            lists + known.journal.len() + leaves(&view.state)
+            let state = known.state.as_ref().map_or(0, |state| leaves(state.tree()));
+            lists + known.journal.len() + state
         };
         let nodes: usize = self.nodes.iter().map(of_node).sum();
         nodes + self.in_flight.len() + self.kept_back.len() + self.closed.len()
     }
 
     /// Adds the changes of wall clocks that were corrected to `nodes`, which already has the other changes.
-    fn corrections(&mut self, world: &World<N>, nodes: &mut Vec<NodeChange>) {
+    fn corrections(&mut self, world: &World<AnyNode>, nodes: &mut Vec<NodeChange>) {
         let all = || NodeId::all(world.node_count());
         for id in all() {
             if let Some(wall) = self.nodes[id.index()].wall(world, id) {
@@ -185,14 +190,12 @@ impl<N: Node> Tracker<N> {
         self.next_correction = all().filter_map(|id| world.next_correction(id)).min();
     }
 
-    fn node(&mut self, world: &World<N>, id: NodeId) -> Option<NodeChange> {
+    fn node(&mut self, world: &World<AnyNode>, id: NodeId) -> Option<NodeChange> {
         let known = &mut self.nodes[id.index()];
         let journal = known.journal(world, id);
         let (clock, wall) = (known.clock(world, id), known.wall(world, id));
         let state = known.state(world.node(id));
-        // The other parts are compared above, so the view keeps only the state.
-        let tree = std::mem::replace(&mut known.view.state, Value::Null);
-        let now = snapshot::node_view(world, id, tree, (0, vec![]));
+        let now = snapshot::node_view(world, id, Value::Null, (0, vec![]));
         let old = std::mem::replace(&mut known.view, now);
         let now = &known.view;
         let due =
@@ -221,7 +224,7 @@ impl<N: Node> Tracker<N> {
 
     /// Like [`Self::in_flight`], but from the last step alone if that says enough. A look at all messages after each
     /// event would take quadratic time.
-    fn moved(&mut self, world: &World<N>) -> Option<FlightsChange> {
+    fn moved(&mut self, world: &World<AnyNode>) -> Option<FlightsChange> {
         let Some(has_arrived) = self.has_first_arrived(world) else { return self.in_flight(world) };
         let mut sent = vec![];
         for outcome in &world.last().outcomes {
@@ -257,7 +260,7 @@ impl<N: Node> Tracker<N> {
     }
 
     /// Whether the last event took the first message out of transit; `None` if its step does not show that.
-    fn has_first_arrived(&self, world: &World<N>) -> Option<bool> {
+    fn has_first_arrived(&self, world: &World<AnyNode>) -> Option<bool> {
         let step = world.tie_policy().map(|_| world.last())?;
         let Event::Arrive { message, arrival, .. } = &step.event else { return Some(false) };
         let is_it = |place: usize| {
@@ -272,16 +275,16 @@ impl<N: Node> Tracker<N> {
         (!is_unclear).then(|| is_it(0))
     }
 
-    fn in_flight(&mut self, world: &World<N>) -> Option<FlightsChange> {
+    fn in_flight(&mut self, world: &World<AnyNode>) -> Option<FlightsChange> {
         let now = world.in_flight();
         let mut change = FlightsChange::default();
         let mut old = std::mem::take(&mut self.in_flight).into_iter().enumerate().peekable();
         for (place, (time, address, message)) in now.iter().enumerate() {
             let is_same =
-                |(_, (t, a, m)): &(usize, Flight<N>)| t == time && a == address && m == *message;
+                |(_, (t, a, m)): &(usize, Flight)| t == time && a == address && m == *message;
             // A removed message was due earlier, or was one of those due at the same time.
             let rest = now.get(place..).unwrap_or_default();
-            let is_gone = |(_, (due, gone, _)): &(usize, Flight<N>)| {
+            let is_gone = |(_, (due, gone, _)): &(usize, Flight)| {
                 due < time || due == time && !remains((*due, *gone), rest)
             };
             while let Some((place, _)) = old.next_if(|old| !is_same(old) && is_gone(old)) {
@@ -298,7 +301,7 @@ impl<N: Node> Tracker<N> {
         (change != FlightsChange::default()).then_some(change)
     }
 
-    fn kept_back(&mut self, world: &World<N>) -> Option<(usize, usize, Vec<FlightLine>)> {
+    fn kept_back(&mut self, world: &World<AnyNode>) -> Option<(usize, usize, Vec<FlightLine>)> {
         let old = self.kept_back.iter().map(|(address, message)| (*address, message));
         if old.eq(world.kept_back()) {
             return None;
@@ -311,7 +314,7 @@ impl<N: Node> Tracker<N> {
         Some((start, cut, put))
     }
 
-    fn closed(&mut self, world: &World<N>) -> Option<Vec<[Text<NodeId>; 2]>> {
+    fn closed(&mut self, world: &World<AnyNode>) -> Option<Vec<[Text<NodeId>; 2]>> {
         let now = world.closed_pairs();
         if now == self.closed {
             return None;
@@ -320,11 +323,11 @@ impl<N: Node> Tracker<N> {
         Some(self.closed.iter().map(|(from, to)| [Text(*from), Text(*to)]).collect())
     }
 
-    fn operations(&mut self, world: &World<N>) -> Vec<OperationChange> {
+    fn operations(&mut self, world: &World<AnyNode>) -> Vec<OperationChange> {
         let history = world.history();
         let new = history.range(self.told.min(history.len())..history.len());
         self.told = history.len();
-        let change = |entry: &orrery_sim::client::HistoryEntry<N::Protocol>| {
+        let change = |entry: &HistoryEntry<AnyProtocol>| {
             let (asked, ending) = match &entry.what {
                 HistoryKind::Invoke(operation) => (Some(Value::of(operation).to_string()), None),
                 HistoryKind::Ok(output) => (None, Some(Value::of(output).to_string())),
@@ -338,8 +341,8 @@ impl<N: Node> Tracker<N> {
     }
 }
 
-impl<N: Node> KnownNode<N> {
-    fn journal(&mut self, world: &World<N>, id: NodeId) -> Option<(u64, usize, Vec<String>)> {
+impl KnownNode {
+    fn journal(&mut self, world: &World<AnyNode>, id: NodeId) -> Option<(u64, usize, Vec<String>)> {
         let journal = world.journal(id);
         let written = journal.as_written();
         let damage = || journal.damage().map(|damaged| (damaged.place, damaged.damage));
@@ -370,26 +373,25 @@ impl<N: Node> KnownNode<N> {
         Some((older as u64, keep, describe::journal(journal, older + keep)))
     }
 
-    fn state(&mut self, node: Option<&N>) -> Option<StateChange> {
-        let tree = &mut self.view.state;
-        if let (false, Some(node)) = (*tree == Value::Null, node) {
-            let patches = follow(tree, node, SHOWN);
+    fn state(&mut self, node: Option<&AnyNode>) -> Option<StateChange> {
+        let Some(node) = node else {
+            let last = self.state.take()?;
+            return (*last.tree() != Value::Null).then_some(StateChange::Whole(Tree(Value::Null)));
+        };
+        if let Some(state) = &mut self.state {
+            let patches = state.follow(node.as_part());
             return (!patches.is_empty()).then_some(StateChange::Patch(patches));
         }
-        let now = node.map_or(Value::Null, |node| Value::brief(node, SHOWN));
-        if *tree == now {
-            return None;
-        }
-        tree.clone_from(&now);
-        Some(StateChange::Whole(Tree(now)))
+        let first = self.state.insert(Followed::new(node.as_part(), SHOWN)).tree();
+        (*first != Value::Null).then(|| StateChange::Whole(Tree(first.clone())))
     }
 
-    fn clock(&mut self, world: &World<N>, id: NodeId) -> Option<Clock> {
+    fn clock(&mut self, world: &World<AnyNode>, id: NodeId) -> Option<Clock> {
         let now = *world.clock_state(id);
         (std::mem::replace(&mut self.clock, now) != now).then_some(now)
     }
 
-    fn wall(&mut self, world: &World<N>, id: NodeId) -> Option<WallRun> {
+    fn wall(&mut self, world: &World<AnyNode>, id: NodeId) -> Option<WallRun> {
         let now = world.wall_run(id);
         (std::mem::replace(&mut self.wall, now) != now).then_some(now)
     }

@@ -32,6 +32,7 @@ use crate::support::digest::{Digest, DigestError};
 use crate::support::field::{Query, Reading};
 use crate::support::id::{NodeId, OperationId};
 use crate::support::measure::Kind;
+use crate::support::value::parts::Part;
 
 pub use data::{AnyConfig, AnyData};
 pub use member::{Member, MemberType};
@@ -99,6 +100,7 @@ trait DynNode: Any + Send + Sync {
     fn reported_roles(&self) -> Option<&ReportedRoles>;
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError>;
     fn as_data(&self) -> &dyn erased_serde::Serialize;
+    fn as_part(&self) -> &dyn Part;
     fn read(&self, query: Query<'_>) -> Option<Reading>;
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
@@ -173,6 +175,9 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
         self.node.feed(digest)
     }
     fn as_data(&self) -> &dyn erased_serde::Serialize {
+        &self.node
+    }
+    fn as_part(&self) -> &dyn Part {
         &self.node
     }
     fn read(&self, query: Query<'_>) -> Option<Reading> {
@@ -411,6 +416,10 @@ impl Node for AnyNode {
 
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError> {
         self.0.feed(digest)
+    }
+
+    fn as_part(&self) -> &dyn Part {
+        self.0.as_part()
     }
 }
 

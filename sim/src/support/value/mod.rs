@@ -1,6 +1,8 @@
 //! Any [`Data`](crate::Data) as a tree, for the debugger, predicates and recordings.
 
 pub(crate) mod difference;
+mod fingerprint;
+pub(crate) mod parts;
 mod renamed;
 mod tree;
 
@@ -162,6 +164,17 @@ impl Value {
     fn is_text(&self, text: &str) -> bool {
         matches!(self, Self::Text(held) if held == text)
     }
+}
+
+/// Takes away the first `elements`, which [`Value::brief`] leaves out, and returns their number. For a list this takes constant time.
+fn without_first(elements: &mut impl Iterator, most: usize) -> usize {
+    let (length, upper_bound) = elements.size_hint();
+    // Like serde, this knows a length only if both bounds agree.
+    let left_out = if upper_bound == Some(length) { Value::left_out(length, most) } else { 0 };
+    if left_out > 0 {
+        elements.nth(left_out - 1);
+    }
+    left_out
 }
 
 impl fmt::Display for Value {
