@@ -9,6 +9,7 @@ use crate::nodes::roles::without_unreported_epoch;
 use crate::storage::Change;
 use crate::support::id::{NodeId, OperationId};
 use crate::support::value::Value;
+use crate::support::value::parts::Part;
 use crate::time::SimTime;
 use crate::world::step::{ActionOutcome, Arrival, Event, Outcome};
 
@@ -34,6 +35,11 @@ impl<N: Node> Scope for World<N> {
     }
     fn fields(&self, node: NodeId, is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
         self.node(node).map(|node| without_unreported_epoch(node, Value::of_fields(node, is_read)))
+    }
+    fn typed_state(&self, node: NodeId) -> Option<&dyn Part> {
+        let node = self.node(node)?;
+        // The tree of a node that reports its roles may hide its epoch, so only that tree answers.
+        if node.reported_roles().is_some() { None } else { Some(node.as_part()) }
     }
     fn columns(&self, node: NodeId) -> Vec<(String, String)> {
         let Some(sketch) = self.last_state(node).and_then(Node::sketch) else { return vec![] };

@@ -6,10 +6,12 @@ use super::datum::{Datum, walk, walk_output};
 use super::expr::{Expr, NodeField, Path, Root, Step};
 use super::pattern::{EventKind, EventPattern, Who, is_same_role};
 use super::print::part_text;
+use super::shortcut::scalar_at;
 use super::undecided::Undecided;
 use super::{LEADER, Predicate};
 use crate::support::id::{ClientId, NodeId};
 use crate::support::value::Value;
+use crate::support::value::parts::Part;
 use crate::time::SimTime;
 
 /// The world as predicates see it. A node that is down has no state and no role.
@@ -29,6 +31,11 @@ pub trait Scope {
     /// be long, and a condition is evaluated after every event.
     fn fields(&self, node: NodeId, _is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
         self.state(node)
+    }
+    /// The node's state itself, in which a number can be read without a tree.
+    #[doc(hidden)]
+    fn typed_state(&self, _node: NodeId) -> Option<&dyn Part> {
+        None
     }
     /// The name and the text of each of the node's cells in the figure. Called at most once per node and evaluation, and
     /// only if its state does not answer. For a crash, they are those before it.
@@ -360,11 +367,28 @@ impl<'e> Evaluation<'e> {
             Some(NodeField::Up) => Datum::Bool(self.scope.is_up(node)),
             Some(NodeField::Id) => Datum::of_node(Some(node)),
             None if path.steps.is_empty() => Datum::of_node(Some(node)),
+            // A field at the top is read from the tree, which has only the fields that the condition names.
+            None if path.steps.len() > 1
+                && let Some(state) = self.typed_state(path, each)
+                && let Some(scalar) = scalar_at(state, &path.steps) =>
+            {
+                scalar
+            }
             None => match walk(self.state(node), &path.steps) {
                 Datum::Missing => self.cell(node, path).map_or(Datum::Missing, Datum::Cell),
                 field => field,
             },
         }
+    }
+
+    /// The state in which `path` begins. `None` if only its tree is known, or if the path is no part of a state.
+    pub(super) fn typed_state(&self, path: &Path, each: Option<NodeId>) -> Option<&dyn Part> {
+        let node = self.node(&path.root, each)?;
+        let is_in_state = !path.steps.is_empty() && path.node_field().is_none();
+        if !is_in_state || !is_in_run(node, self.scope) || former(node, self.facts).is_some() {
+            return None;
+        }
+        self.scope.typed_state(node)
     }
 
     fn node(&self, root: &Root, each: Option<NodeId>) -> Option<NodeId> {

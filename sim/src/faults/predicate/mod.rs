@@ -85,6 +85,7 @@ mod parse;
 mod path;
 mod pattern;
 mod print;
+mod shortcut;
 mod shown;
 mod undecided;
 

@@ -7,6 +7,7 @@ use super::eval::Evaluation;
 use super::expr::{Comparison, Expr, Fold, Members, Path, Root, Sign};
 use super::order::{Relation, equals, is_same, order, relation};
 use super::pattern::is_same_role;
+use super::shortcut::length_at;
 use super::shown::items;
 use super::undecided::{Decided, joined};
 use crate::support::id::NodeId;
@@ -149,6 +150,11 @@ impl Evaluation<'_> {
     }
 
     fn length(&self, whole: &Expr, path: &Path, each: Option<NodeId>) -> Decided<Datum<'_>> {
+        if let Some(state) = self.typed_state(path, each)
+            && let Some(length) = length_at(state, &path.steps)
+        {
+            return Ok(number_of(length));
+        }
         let value = self.follow(path, each);
         match value {
             Datum::Text(text) => return Ok(number_of(text.chars().count())),
