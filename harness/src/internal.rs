@@ -10,6 +10,7 @@ pub use crate::run::verdict::migrate::current_rule_name;
 pub use crate::support::atomic_file::{
     NewFiles, check_writable, has_content, lock_file, write_file, write_under_free_name,
 };
+pub use crate::support::counting_writer::CountingWriter;
 pub use crate::support::interrupt::{cancel_on_interrupt, set_signal_ignored};
 pub use crate::support::parallel::{Cutoff, try_seeds};
 pub use crate::view::events::messages::{Fate, Message, MessageLog};

@@ -477,3 +477,24 @@ fn a_screenshot_has_the_background_of_its_theme() {
     };
     assert!(has_white_background("t") && !has_white_background("k"));
 }
+
+#[test]
+fn a_streamed_file_is_what_a_pipe_gets_and_its_size_is_told() {
+    let folder = scratch("streamed-exports");
+    for format in ["jsonl", "shiviz", "perfetto", "edn"] {
+        let piped = export(format, &["raft/stale-read"]);
+        let told =
+            printed(&folder.orrery(&["export", format, "raft/stale-read", "--out", format]), 0);
+        assert_eq!(folder.read(format), piped);
+        assert!(told.contains(&format!(": {} bytes", piped.len())), "{told}");
+    }
+}
+
+#[test]
+fn a_refused_export_leaves_no_file() {
+    let folder = scratch("refused-export");
+    let refused = folder.orrery(&["export", "mermaid", "raft/leader-crash", "--out", "run.mmd"]);
+    assert_refused(&refused, "choose some");
+    assert!(!err(&refused).contains("cannot write"));
+    assert!(!folder.join("run.mmd").exists());
+}

@@ -2,6 +2,7 @@
 
 pub(crate) mod atomic_file;
 pub(crate) mod content;
+pub(crate) mod counting_writer;
 pub(crate) mod differing;
 pub(crate) mod interrupt;
 pub(crate) mod log;

@@ -1,12 +1,14 @@
 //! `orrery export`: writes a run as a file for another program.
 
+use std::io::{self, BufWriter, Write};
 use std::ops::RangeInclusive;
+use std::path::Path;
 
-use orrery_harness::Session;
-use orrery_harness::internal::write_file;
+use orrery_harness::internal::CountingWriter;
+use orrery_harness::{Session, write_atomically};
 
 use crate::export::{
-    ExportError, Format, animation, export as file_of, press_all, screenshot, sequence,
+    ExportError, Format, animation, export as write_export, press_all, screenshot, sequence,
 };
 use crate::ui::Place;
 use crate::ui::state::model::{Model, Settings};
@@ -20,7 +22,10 @@ use super::{Cli, CliError, Exit};
 
 impl From<ExportError> for CliError {
     fn from(error: ExportError) -> Self {
-        Self::Input(error.to_string())
+        match error {
+            ExportError::Write(error) => error.into(),
+            error => Self::Input(error.to_string()),
+        }
     }
 }
 
@@ -53,23 +58,41 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
     };
     let from = event(arguments.from, 1)?.max(1);
     let to = event(arguments.to, model.session().events())?;
-    let text = file(model, arguments, from..=to)?;
+    let (mut model, range) = with_options(model, arguments, from..=to)?;
+    let write_to = |out: &mut dyn Write| write(&mut model, arguments, range, out);
     match &arguments.out {
-        None => write!(output.writer(), "{text}")?,
+        None => write_to(output.writer())?,
         Some(path) => {
-            let shown = path.display();
-            write_file(path, &text).map_err(|error| cannot_write(path, error))?;
-            output.line(format!("{shown}: {} bytes, events {from} to {to}", text.len()))?;
+            let bytes = write_file(path, write_to)?;
+            output.line(format!("{}: {bytes} bytes, events {from} to {to}", path.display()))?;
         }
     }
     Ok(Exit::AsExpected)
 }
 
-fn file(
+/// Writes a file that appears complete or not at all, and returns its size.
+fn write_file(
+    path: &Path,
+    write_to: impl FnOnce(&mut dyn Write) -> Result<(), ExportError>,
+) -> Result<u64, CliError> {
+    let written = write_atomically(path, |file| {
+        let mut out = CountingWriter::new(BufWriter::new(file));
+        write_to(&mut out).map_err(io::Error::other)?;
+        out.flush()?;
+        Ok(out.count())
+    });
+    written.map_err(|error| match error.downcast::<ExportError>() {
+        Ok(ExportError::Write(error)) | Err(error) => cannot_write(path, error),
+        Ok(refusal) => refusal.into(),
+    })
+}
+
+/// Checks `--hide`, and presses the `--keys`. Returns the events to write.
+fn with_options(
     mut model: Model,
     arguments: &Export,
     mut range: RangeInclusive<u64>,
-) -> Result<String, CliError> {
+) -> Result<(Model, RangeInclusive<u64>), CliError> {
     if !arguments.hide.is_empty() {
         check_hidden(model.session(), arguments, range.clone()).map_err(CliError::Input)?;
     }
@@ -84,12 +107,22 @@ fn file(
         let here = model.cursor().max(1);
         range = here..=here;
     }
-    Ok(match arguments.format {
+    Ok((model, range))
+}
+
+fn write(
+    model: &mut Model,
+    arguments: &Export,
+    range: RangeInclusive<u64>,
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
+    let text = match arguments.format {
         Format::Sequence => sequence::export(model.session_mut(), range, &arguments.hide)?,
-        Format::Animation => animation::export(&mut model, range).map_err(CliError::Input)?,
-        Format::Screenshot => screenshot::export(&mut model),
-        format => file_of(&mut model, format, Some(range))?,
-    })
+        Format::Animation => animation::export(model, range).map_err(ExportError::NotPlayable)?,
+        Format::Screenshot => screenshot::export(model),
+        format => return write_export(model, format, Some(range), out),
+    };
+    Ok(out.write_all(text.as_bytes())?)
 }
 
 fn check_hidden(

@@ -1,17 +1,21 @@
 //! The clients' history in Jepsen's format, for `orrery check` and other checkers.
 
 use std::collections::BTreeSet;
+use std::io::Write;
 use std::ops::RangeInclusive;
 
 use orrery_check::formats::write_edn;
 use orrery_check::record::RecordKind;
-use orrery_harness::session::{Session, SessionError};
+use orrery_harness::session::Session;
+
+use super::ExportError;
 
 /// The operations invoked in `range`, with the answers that arrived by its end.
 pub(super) fn export(
     session: &dyn Session,
     range: RangeInclusive<u64>,
-) -> Result<String, SessionError> {
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
     let mut records = match (session.case(), session.marks().last()) {
         // The history comes from a second run, which must not go further than this one has.
         (Some(case), Some(last)) if !session.is_complete() => {
@@ -30,7 +34,5 @@ pub(super) fn export(
             }
         }
     });
-    let mut file = Vec::new();
-    write_edn(&records, &mut file).map_err(|error| SessionError(error.to_string()))?;
-    String::from_utf8(file).map_err(|error| SessionError(error.to_string()))
+    Ok(write_edn(&records, out)?)
 }

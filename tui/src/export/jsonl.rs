@@ -1,14 +1,21 @@
 //! JSON Lines for scripts: one object per line. The first line describes the run, and the last one contains its report.
 
+use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
 use orrery_harness::session::{Row, RowKind, Session};
 use orrery_sim::step::Arrival;
 use serde_json::{Map, Value as Json, json};
 
-pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> String {
+use super::json_text;
+
+pub(super) fn export(
+    session: &dyn Session,
+    range: RangeInclusive<u64>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let header = session.header();
-    let mut lines = vec![json!({
+    let first_line = json!({
         "scenario": header.scenario,
         "title": header.title,
         "protocol": header.protocol,
@@ -20,8 +27,11 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
         "token": header.token,
         "from": range.start(),
         "to": range.end(),
-    })];
-    lines.extend(super::rows(session, range).map(|row| event(&row)));
+    });
+    writeln!(out, "{}", json_text(&first_line))?;
+    for row in super::rows(session, range) {
+        writeln!(out, "{}", json_text(&event(&row)))?;
+    }
     let report = session.report();
     let mut end = Map::new();
     end.insert("verdict".into(), report.verdict.word().into());
@@ -34,13 +44,7 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
     if let Some(failure) = &report.violation {
         end.insert("violation".into(), json!(failure));
     }
-    lines.push(Json::Object(end));
-    let mut text = String::new();
-    for line in lines {
-        text.push_str(&super::json_text(&line));
-        text.push('\n');
-    }
-    text
+    writeln!(out, "{}", json_text(&Json::Object(end)))
 }
 
 /// One event. Empty fields are omitted.

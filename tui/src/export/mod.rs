@@ -29,6 +29,7 @@ mod spans;
 mod svg;
 
 use std::fmt::Write as _;
+use std::io::{self, Write};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
@@ -232,25 +233,33 @@ pub enum ExportError {
     /// The run cannot be named in a test.
     #[error("{0}")]
     NotNamed(String),
+    /// These events cannot be played as an animation.
+    #[error("{0}")]
+    NotPlayable(String),
+    /// The file cannot be written.
+    #[error(transparent)]
+    Write(#[from] io::Error),
     /// Only the command line writes this format.
     #[error("only `orrery export` writes this format")]
     NeedsCommand,
 }
 
-/// The events `range` of the run of `model` as a file of `format`; all events if absent. The cursor returns to its
-/// position.
+/// Writes the events `range` of the run of `model` as a file of `format`; all events if absent. The cursor returns to its
+/// position. Formats without a limit on events are written piece by piece, so `out` should have a buffer.
 ///
 /// # Errors
-/// If the range is empty or too large for the format, if the run cannot be reproduced, or if only `orrery export` writes the format.
+/// If the range is empty or too large for the format, if the run cannot be reproduced, if only `orrery export` writes the format,
+/// or if `out` fails.
 pub fn export(
     model: &mut Model,
     format: Format,
     range: Option<RangeInclusive<u64>>,
-) -> Result<String, ExportError> {
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
     while !model.has_made(crate::ui::Place::End) && !model.is_hiding() {
         model.make(u64::MAX);
     }
-    export_made(model, format, range)
+    export_made(model, format, range, out)
 }
 
 /// Like [`export`], for the part of the run that has been made.
@@ -258,15 +267,16 @@ pub(crate) fn export_made(
     model: &mut Model,
     format: Format,
     range: Option<RangeInclusive<u64>>,
-) -> Result<String, ExportError> {
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
     let range = chosen(model.session(), format, range)?;
     let here = model.cursor();
     let has_labels = model.branches.has_labels();
     model.branches.use_labels(has_labels && !format.is_data());
-    let file = of(model, format, range);
+    let written = write(model, format, range, out);
     model.branches.use_labels(has_labels);
     model.go(here);
-    file
+    written
 }
 
 /// The requested events, if they exist and fit.
@@ -322,23 +332,24 @@ pub fn press_all(model: &mut Model, keys: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn of(
+fn write(
     model: &mut Model,
     format: Format,
     range: RangeInclusive<u64>,
-) -> Result<String, ExportError> {
-    Ok(match format {
-        Format::Jsonl => jsonl::export(model.session(), range),
-        Format::Shiviz => shiviz::export(model.session(), range),
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
+    let text = match format {
+        Format::Jsonl => return Ok(jsonl::export(model.session(), range, out)?),
+        Format::Shiviz => return Ok(shiviz::export(model.session(), range, out)?),
+        Format::Perfetto => return perfetto::export(model.session_mut(), range, out),
+        Format::Edn => return edn::export(model.session(), range, out),
         Format::Mermaid => mermaid::export(model.session(), range),
         Format::Svg => figure::file(
             &figure::slide(model, *range.end()),
             &svg::diagram(model.session_mut(), range)?,
         ),
         Format::Figure => figure::alone(figure::slide(model, *range.end())),
-        Format::Perfetto => perfetto::export(model.session_mut(), range)?,
         Format::Dot => dot::export(model.session(), range),
-        Format::Edn => edn::export(model.session(), range)?,
         Format::Asciicast => asciicast::export(model, range),
         Format::Screen => screen::export(model, range),
         Format::Rust => rust_test::export(model.session())?,
@@ -346,7 +357,8 @@ fn of(
         Format::Sequence | Format::Screenshot | Format::Animation => {
             return Err(ExportError::NeedsCommand);
         }
-    })
+    };
+    Ok(out.write_all(text.as_bytes())?)
 }
 
 /// The rows of these events, in order.

@@ -5,15 +5,16 @@
 //! events may begin at the same nanosecond. Simultaneous events are placed a nanosecond apart, in their order.
 
 use std::collections::BTreeMap;
+use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{OperationView, Row, RowKind, Session, SessionError};
+use orrery_harness::session::{OperationView, Row, RowKind, Session};
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
 use serde_json::{Value as Json, json};
 
-use super::json_text;
 use super::spans::{Being, Moment, Span, operations, spans};
+use super::{ExportError, json_text};
 
 /// The process of all nodes, and that of all clients.
 const NODES: u32 = 1;
@@ -25,22 +26,37 @@ const INSTANT: u64 = 1_000;
 pub(super) fn export(
     session: &mut dyn Session,
     range: RangeInclusive<u64>,
-) -> Result<String, SessionError> {
+    out: &mut dyn Write,
+) -> Result<(), ExportError> {
     let header = session.header().clone();
     // Perfetto does not show track 0.
     let world = header.nodes + 1;
-    let mut events = vec![named(NODES, None, &header.scenario), named(CLIENTS, None, "clients")];
-    events.extend((1..=header.nodes).map(|node| named(NODES, Some(node), &format!("n{node}"))));
-    events.push(named(NODES, Some(world), "world"));
+    // These can fail, so they come before the first byte is written.
     let spans = spans(session, range.clone())?;
+    let operations = operations(session, range.clone())?;
+    let now = session.view().time.as_nanos();
     let places = Places::new(session, range.clone(), world);
-    events.extend(spans.iter().filter_map(|span| role(span, &places)));
-    for row in super::rows(session, range.clone()) {
-        event(&row, &places, &mut events);
+
+    writeln!(out, "{{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
+    write!(out, "{}", named(NODES, None, &header.scenario))?;
+    add(out, &named(CLIENTS, None, "clients"))?;
+    for node in 1..=header.nodes {
+        add(out, &named(NODES, Some(node), &format!("n{node}")))?;
     }
-    let operations = operations(session, range)?;
-    add_operations(&operations, world, session.view().time.as_nanos(), &mut events);
-    Ok(format!("{{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n{}\n]}}\n", events.join(",\n")))
+    add(out, &named(NODES, Some(world), "world"))?;
+    for role in spans.iter().filter_map(|span| role(span, &places)) {
+        add(out, &role)?;
+    }
+    for row in super::rows(session, range) {
+        add_event(&row, &places, out)?;
+    }
+    add_operations(&operations, world, now, out)?;
+    Ok(writeln!(out, "\n]}}")?)
+}
+
+/// Writes a further element of the list `traceEvents`.
+fn add(out: &mut dyn Write, element: &str) -> io::Result<()> {
+    write!(out, ",\n{element}")
 }
 
 /// Where events are drawn.
@@ -95,8 +111,8 @@ fn role(span: &Span, places: &Places) -> Option<String> {
     (from < to).then(|| slice((NODES, span.node.0), name, "role", (from, to - from), None))
 }
 
-fn event(row: &Row, places: &Places, events: &mut Vec<String>) {
-    let Some((track, begin, length)) = places.of(row.number) else { return };
+fn add_event(row: &Row, places: &Places, out: &mut dyn Write) -> io::Result<()> {
+    let Some((track, begin, length)) = places.of(row.number) else { return Ok(()) };
     let category = match &row.kind {
         RowKind::Fault { .. } => "fault",
         RowKind::Panic => "panic",
@@ -104,18 +120,24 @@ fn event(row: &Row, places: &Places, events: &mut Vec<String>) {
         RowKind::Start | RowKind::Arrive { .. } | RowKind::Timer | RowKind::Synced => "event",
     };
     let args = super::jsonl::event(row);
-    events.push(slice((NODES, track), &row.title, category, (begin, length), Some(&args)));
+    add(out, &slice((NODES, track), &row.title, category, (begin, length), Some(&args)))?;
     // A message that waited in an inbox has two arrivals: from its sender, and from the inbox.
     if let RowKind::Arrive { sent_at, fate: Arrival::Handled | Arrival::Waits, .. } = &row.kind
         && let Some((sender, sent, _)) = places.of(*sent_at)
     {
-        events.push(arrow("s", sender, sent, row.number));
-        events.push(arrow("f", track, begin, row.number));
+        add(out, &arrow("s", sender, sent, row.number))?;
+        add(out, &arrow("f", track, begin, row.number))?;
     }
+    Ok(())
 }
 
 /// Operations of a client that are open at the same time get separate tracks.
-fn add_operations(operations: &[OperationView], world: u32, now: u64, events: &mut Vec<String>) {
+fn add_operations(
+    operations: &[OperationView],
+    world: u32,
+    now: u64,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     // For each client: when its tracks are free again.
     let mut tracks: BTreeMap<ClientId, Vec<u64>> = BTreeMap::new();
     let clients = operations.iter().map(|operation| operation.client.0).max().unwrap_or(0);
@@ -126,15 +148,16 @@ fn add_operations(operations: &[OperationView], world: u32, now: u64, events: &m
         let free = tracks.iter().position(|free| *free <= begin).unwrap_or(tracks.len());
         let track = world + operation.client.0 + free as u32 * clients;
         if free == tracks.len() {
-            events.push(named(CLIENTS, Some(track), &operation.client.to_string()));
+            add(out, &named(CLIENTS, Some(track), &operation.client.to_string()))?;
             tracks.push(end);
         }
         tracks[free] = end;
         let ending = operation.ending.as_deref().unwrap_or("still open");
         let args = json!({"operation": operation.id, "answer": ending});
         let time = (begin, end - begin);
-        events.push(slice((CLIENTS, track), &operation.asked, "operation", time, Some(&args)));
+        add(out, &slice((CLIENTS, track), &operation.asked, "operation", time, Some(&args)))?;
     }
+    Ok(())
 }
 
 fn named(process: u32, track: Option<u32>, name: &str) -> String {

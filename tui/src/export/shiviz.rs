@@ -5,7 +5,7 @@
 //! as a partition, are left out.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
 use orrery_harness::session::{RowKind, Session};
@@ -15,8 +15,11 @@ use serde_json::{Map, Value as Json};
 
 type Clock = BTreeMap<NodeId, u64>;
 
-pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> String {
-    let mut text = String::new();
+pub(super) fn export(
+    session: &dyn Session,
+    range: RangeInclusive<u64>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let mut clocks: BTreeMap<NodeId, Clock> = BTreeMap::new();
     // For each event that sent a message: the sender's clock at that time.
     let mut at: BTreeMap<u64, Clock> = BTreeMap::new();
@@ -37,10 +40,9 @@ pub(super) fn export(session: &dyn Session, range: RangeInclusive<u64>) -> Strin
         let clock = Json::Object(entries.collect::<Map<_, _>>());
         let payload = row.payload.as_deref().map(|payload| format!(" {payload}"));
         let event = format!("{} {}{}", row.time, row.title, payload.unwrap_or_default());
-        text.push_str(&event.replace(super::is_control, " "));
-        writeln!(text, "\n{node} {clock}").expect("strings grow");
+        writeln!(out, "{}\n{node} {clock}", event.replace(super::is_control, " "))?;
     }
-    text
+    Ok(())
 }
 
 /// Whether the node itself takes part. An undelivered message is not an event of its receiver.

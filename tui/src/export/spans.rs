@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use orrery_harness::FaultWord;
 use orrery_harness::session::{OperationView, RowKind, Session, SessionError};
+use orrery_harness::{FaultWord, MarkKind};
 use orrery_sim::plan::NodeChange;
 use orrery_sim::{NodeId, SimTime};
 
@@ -56,9 +56,16 @@ pub(super) fn spans(
         now.insert(node.id, (being, node.role.clone(), start));
     }
     let (mut spans, mut end) = (Vec::new(), start);
-    for row in super::rows(session, range) {
-        let here = Moment { event: row.number, time: row.time };
-        end = Moment { event: row.number + 1, ..here };
+    let session = &*session;
+    for event in range {
+        let Some(mark) = session.mark_of(event) else { continue };
+        let here = Moment { event, time: mark.time };
+        end = Moment { event: event + 1, ..here };
+        // Describing an event takes far longer than making it, and few events change a span.
+        if !mark.has_new_role() && !matches!(mark.kind, MarkKind::Fault(_)) {
+            continue;
+        }
+        let Some(row) = session.row(event) else { continue };
         let Some(node) = row.node else { continue };
         let Some((being, role, since)) = now.get_mut(&node) else { continue };
         if let Some(new) = &row.new_role {
@@ -94,11 +101,9 @@ pub(super) fn operations(
     session: &mut dyn Session,
     range: RangeInclusive<u64>,
 ) -> Result<Vec<OperationView>, SessionError> {
-    let is_invocation = |kind: &RowKind| matches!(kind, RowKind::Ask { attempt: 1, .. });
-    let rows = super::rows(session, range.clone());
-    let invocations: Vec<u64> =
-        rows.filter(|row| is_invocation(&row.kind)).map(|row| row.number).collect();
-    let looks: Vec<u64> = invocations.iter().copied().skip(1).step_by(BETWEEN_LOOKS).collect();
+    let is_request =
+        |event: &u64| session.mark_of(*event).is_some_and(|mark| mark.kind == MarkKind::Ask);
+    let looks: Vec<u64> = range.clone().filter(is_request).skip(1).step_by(BETWEEN_LOOKS).collect();
     let mut found: BTreeMap<(u64, String), OperationView> = BTreeMap::new();
     for event in looks.into_iter().chain([*range.end()]) {
         session.seek(event)?;

@@ -1,5 +1,6 @@
 //! The figure in the debugger and in exports.
 
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use orrery::internal::export::{Format, export};
@@ -65,7 +66,7 @@ fn the_last_change_is_marked_and_lessons_can_point() {
 #[test]
 fn the_whole_value_is_one_key_away_and_data_files_have_it() {
     let mut model = opened("raft/figure-8", &[], 107);
-    assert!(export(&mut model, Format::Jsonl, None).unwrap().contains("prev_log_index"));
+    assert!(exported(&mut model, Format::Jsonl, None).contains("prev_log_index"));
     assert!(!screen(&mut model, SIZES[1]).contains("prev_log_index"));
     keys(&mut model, "v");
     assert!(screen(&mut model, SIZES[1]).contains("prev_log_index"));
@@ -80,9 +81,9 @@ fn the_projector_and_the_page_show_a_note_at_its_event() {
     keys(&mut model, "j");
     let shown = screen(&mut model, SIZES[0]);
     assert!(shown.contains("The entry of term 2") && !shown.contains("your note"), "{shown}");
-    let page = export(&mut model, Format::Html, None).unwrap();
+    let page = exported(&mut model, Format::Html, None);
     assert!(page.contains("\"note\":\"ask the class\"") && page.len() < 1_000_000);
-    let slide = export(&mut model, Format::Figure, Some(1..=107)).unwrap();
+    let slide = exported(&mut model, Format::Figure, Some(1..=107));
     let slide = roxmltree::Document::parse(&slide).unwrap();
     assert_eq!(
         slide.descendants().filter(|element| element.attribute("class") == Some("open")).count(),
@@ -161,4 +162,10 @@ proptest! {
         prop_assert!(!text.concat().contains(char::is_control));
         prop_assert!(grid.lines.iter().flat_map(|line| line.windows(2)).all(|two| two[0].end() <= two[1].x));
     }
+}
+
+fn exported(model: &mut Model, format: Format, range: Option<RangeInclusive<u64>>) -> String {
+    let mut file = vec![];
+    export(model, format, range, &mut file).unwrap();
+    String::from_utf8(file).unwrap()
 }

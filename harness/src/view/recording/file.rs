@@ -8,6 +8,7 @@ use zstd::stream::write::Encoder;
 
 use crate::run::verdict::report::Report;
 use crate::support::atomic_file::write_atomically;
+use crate::support::counting_writer::CountingWriter;
 
 use super::recorder::{Line, Part};
 use super::{FORMAT, RecordingError};
@@ -37,27 +38,9 @@ pub fn write(path: &Path, lines: impl Iterator<Item = Line>) -> Result<Report, R
     written.map_err(|error| RecordingError::File { path: path.display().to_string(), error })
 }
 
-/// Counts the bytes written, because a pipe has no position.
-struct Counted<W> {
-    out: W,
-    bytes: u64,
-}
-
-impl<W: Write> Write for Counted<W> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = self.out.write(bytes)?;
-        self.bytes += written as u64;
-        Ok(written)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.out.flush()
-    }
-}
-
 /// Writes all lines and the mark. The header and each complete world begin a new frame.
 fn write_to(out: impl Write, lines: impl Iterator<Item = Line>) -> io::Result<Report> {
-    let mut frame = begin(Counted { out, bytes: 0 })?;
+    let mut frame = begin(CountingWriter::new(out))?;
     let mut report = None;
     let mut is_first_view = true;
     for line in lines {
@@ -70,7 +53,7 @@ fn write_to(out: impl Write, lines: impl Iterator<Item = Line>) -> io::Result<Re
         writeln!(frame, "{}", line.text)?;
     }
     let mut out = finish(frame)?;
-    out.write_all(&mark(out.bytes))?;
+    out.write_all(&mark(out.count()))?;
     out.flush()?;
     report.ok_or_else(|| io::Error::other("the run did not finish"))
 }

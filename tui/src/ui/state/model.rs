@@ -300,9 +300,10 @@ impl Model {
         let stem = format!("{}-{}", header.scenario.trim_end_matches(".toml"), header.seed);
         let stem = stem.replace(['/', '\\'], "-");
         let range = format.range_around(self.session());
-        let written = export::export_made(self, format, Some(range.clone()))
+        let mut file = vec![];
+        let written = export::export_made(self, format, Some(range.clone()), &mut file)
             .map_err(|error| error.to_string())
-            .and_then(|text| exporter(&stem, format.extension(), &text));
+            .and_then(|()| exporter(&stem, format.extension(), &String::from_utf8_lossy(&file)));
         match written {
             Ok(path) => {
                 let rest = if is_whole { "" } else { "; the run has not ended" };
