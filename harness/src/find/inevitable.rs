@@ -137,7 +137,7 @@ impl Draws {
             self.current = Some(session.fork(&Action::Reseed(seed))?);
             return Ok(true);
         };
-        if ending.advance(events) {
+        if ending.advance_to_verdict(events) {
             return Ok(true);
         }
         let failed = self.failed.as_deref();

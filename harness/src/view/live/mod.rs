@@ -455,6 +455,23 @@ impl Session for LiveSession {
         true
     }
 
+    fn advance_to_verdict(&mut self, events: u64) -> bool {
+        let Some(ahead) = &mut self.ahead else { return false };
+        // Free play ends with its last marked event.
+        if self.play.is_some() {
+            return self.advance(events);
+        }
+        ahead.runner.skip_explanation();
+        for _ in 0..events {
+            if !ahead.runner.step() {
+                self.report = ahead.runner.conclude();
+                self.ahead = None;
+                return false;
+            }
+        }
+        true
+    }
+
     fn case(&self) -> Option<&Case> {
         Some(&self.case)
     }

@@ -198,6 +198,13 @@ pub trait Session {
         false
     }
 
+    /// Like [`advance`](Self::advance), for a run of which only the verdict matters. It is about three times as fast, because the
+    /// events get no marks and the failure no explanation. Afterwards, read nothing but the [report](Self::report).
+    #[doc(hidden)]
+    fn advance_to_verdict(&mut self, events: u64) -> bool {
+        self.advance(events)
+    }
+
     /// The case that repeats the run, interventions included; `None` if it is unknown.
     fn case(&self) -> Option<&Case> {
         None
