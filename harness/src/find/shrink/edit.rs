@@ -115,31 +115,77 @@ fn names_in(case: &Case, text: &str) -> Vec<String> {
 
 /// Groups the items that belong together: a fault and its end. Each operation is a group of its own.
 pub(super) fn groups(plan: &Plan<Json>) -> Vec<Vec<u32>> {
+    let index = Index::of(plan);
     let mut groups = Vec::new();
     let mut is_taken = vec![false; plan.items.len()];
-    for first in 0..plan.items.len() {
+    for (first, begin) in plan.items.iter().enumerate() {
         if is_taken[first] {
             continue;
         }
+        let ends = index.ends_in_group(plan, first, begin, &is_taken);
         let mut group = vec![plan.address(first)];
-        let begin = &plan.items[first];
-        let mut later = first;
-        while later + 1 < plan.items.len() {
-            later += 1;
-            if is_taken[later] {
-                continue;
-            }
-            if begins_again(begin, &plan.items[later]) {
-                break;
-            }
-            if ends(begin, &plan.items[later]) {
-                is_taken[later] = true;
-                group.push(plan.address(later));
-            }
+        for end in ends {
+            is_taken[end] = true;
+            group.push(plan.address(end));
         }
         groups.push(group);
     }
     groups
+}
+
+/// The places of a plan's items, in order. A plan can have thousands, so a fault cannot search all of them for its end.
+#[derive(Default)]
+struct Index<'a> {
+    by_ended_name: BTreeMap<&'a str, Vec<usize>>,
+    /// The items that end no named one, without the operations.
+    by_kind_and_nodes: BTreeMap<(ActionKind, Vec<NodeId>), Vec<usize>>,
+}
+
+impl<'a> Index<'a> {
+    fn of(plan: &'a Plan<Json>) -> Self {
+        let mut index = Self::default();
+        for (place, item) in plan.items.iter().enumerate() {
+            if let Some(name) = item.action.ended_item() {
+                index.by_ended_name.entry(name).or_default().push(place);
+            } else if !is_operation(item) {
+                let key = (item.action.kind(), nodes_of(&item.action));
+                index.by_kind_and_nodes.entry(key).or_default().push(place);
+            }
+        }
+        index
+    }
+
+    /// The places of the items that end `begin` and are in no group yet. `begin` is at `first`.
+    fn ends_in_group(
+        &self,
+        plan: &Plan<Json>,
+        first: usize,
+        begin: &PlanItem,
+        is_taken: &[bool],
+    ) -> BTreeSet<usize> {
+        let of_kind = |kind| self.by_kind_and_nodes.get(&(kind, nodes_of(&begin.action)));
+        let mut limit = plan.items.len();
+        let mut named_ends = None;
+        if let Some(name) = &begin.name {
+            named_ends = self.by_ended_name.get(name.as_str());
+        } else if begin.action.traits().ended_by.is_some() {
+            let mut alike = after(first, of_kind(begin.action.kind()));
+            let again =
+                alike.find(|later| !is_taken[*later] && begins_again(begin, &plan.items[*later]));
+            limit = again.unwrap_or(limit);
+        }
+        let other_ends = after(first, begin.action.traits().ended_by.and_then(of_kind));
+        after(first, named_ends)
+            .chain(other_ends.take_while(|later| *later < limit))
+            .filter(|later| !is_taken[*later] && ends(begin, &plan.items[*later]))
+            .collect()
+    }
+}
+
+/// Those of the sorted `places` that come after `first`.
+fn after(first: usize, places: Option<&Vec<usize>>) -> impl Iterator<Item = usize> {
+    let places = places.map_or(&[][..], Vec::as_slice);
+    places[places.partition_point(|place| *place <= first)..].iter().copied()
 }
 
 /// Whether `later` is another fault of the same kind on the same node. Ends after it belong to that fault.
@@ -157,13 +203,13 @@ fn ends(begin: &PlanItem, later: &PlanItem) -> bool {
         return name == ended;
     }
     let kind = later.action.kind();
+    if begin.action.traits().ended_by != Some(kind) {
+        return false;
+    }
     let is_end = kind != begin.action.kind() || later.action.parts().into_iter().any(Part::is_end);
     // A `heal` or `release` without a name ends everything, so it belongs to no single fault.
     let is_of_one = !later.action.parts().into_iter().any(|part| matches!(part, Part::Ended(_)));
-    is_end
-        && is_of_one
-        && begin.action.traits().ended_by == Some(kind)
-        && nodes_of(&begin.action) == nodes_of(&later.action)
+    is_end && is_of_one && nodes_of(&begin.action) == nodes_of(&later.action)
 }
 
 /// The later items that end the fault at `place`.
@@ -330,14 +376,15 @@ pub(super) fn is_empty(action: &Action<Json>) -> bool {
 
 /// Whether items end or use only what began before them.
 pub(super) fn is_in_order(plan: &Plan<Json>) -> bool {
-    let begin_of = |name: &str| {
-        let named = plan.items.iter().enumerate();
-        let mut named = named.filter(|(_, item)| item.name.as_deref() == Some(name));
-        named.next().map(|(place, item)| (time_of(item), place))
-    };
+    let mut begins = BTreeMap::new();
+    for (place, item) in plan.items.iter().enumerate() {
+        if let Some(name) = &item.name {
+            begins.entry(name.as_str()).or_insert((time_of(item), place));
+        }
+    }
     let mut items = plan.items.iter().enumerate();
     items.all(|(place, item)| {
-        let is_after = |name: &str| match (begin_of(name), time_of(item)) {
+        let is_after = |name: &str| match (begins.get(name).copied(), time_of(item)) {
             (Some((Some(begin), first)), Some(time)) => (begin, first) < (time, place),
             _ => true,
         };

@@ -251,6 +251,7 @@ pub fn shrink_with(
     search.set_limits(case, &first, knowledge);
     search.shorten();
     search.examine_stall(case);
+    search.skip_beginning();
     search.only_causes();
     search.few_clients();
     let is_episode = search.shrink_by_all_means(&first);

@@ -3,7 +3,8 @@
 //! 1. **Randomness.** The swarm becomes a plan. Each item gets the time at which it happened and the node that it affected.
 //!    Items without effect are left out. Each operation that a client chose becomes a `request` to the node that was
 //!    invoked first.
-//! 2. **The end.** The run ends where it fails, and operations that cannot have influenced the failure are removed.
+//! 2. **The end.** The run ends where it fails, and operations that cannot have influenced the failure are removed. A very long
+//!    run also loses its first half, for as long as it fails without it.
 //! 3. **Faults and operations.** A long plan first loses whole kinds of fault. Then items are removed in chunks: all,
 //!    halves, quarters, down to single items (Zeller and Hildebrandt 2002, *Simplifying and Isolating Finding-Inducing
 //!    Input*). A fault is removed together with what ends it.
@@ -25,7 +26,7 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::plan::ActionKind;
-use orrery_sim::{NodeId, SimTime};
+use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::edit::{self, groups, until, with_nodes, without};
 use super::end_after;
@@ -37,9 +38,12 @@ use super::values::raise_loss;
 use crate::find::subject::Subject;
 use crate::find::witness::Witness;
 use crate::run::spec::case::Case;
-use crate::run::spec::plan::PlanItem;
+use crate::run::spec::plan::{PlanItem, starts_workload};
 use crate::support::panics;
 use crate::view::session::why;
+
+/// Ten runs with more events take all the events that the passes have before [episodes](super::episodes) are tried.
+const VERY_LONG_RUN: u64 = 5_000;
 
 impl Search<'_> {
     /// Repeats all passes until none of them finds a smaller run.
@@ -116,6 +120,50 @@ impl Search<'_> {
             // A check of the whole history may need a longer run.
             self.halve_the_end(failed);
         }
+    }
+
+    /// Halves a very long run from its beginning, because each later candidate costs as much as the run is long.
+    ///
+    /// If all disks are wiped at 100 s, the first candidate wipes them at 50 s, and lacks the faults and operations that were over by
+    /// then. All candidates together are about as long as the first run.
+    pub(super) fn skip_beginning(&mut self) {
+        // A rule about progress may rely on the time that the nodes have had.
+        if !self.bears_any_delay() || self.has_steps || self.best.is_episode() {
+            return;
+        }
+        while self.report.events > VERY_LONG_RUN {
+            let skipped = Duration::from_nanos(self.report.sim_ns / 2);
+            let over = self.over_before(SimTime::ZERO.saturating_add(skipped));
+            let rest = without(&self.best, |address, _| over.contains(&address));
+            let mut candidate = edit::without_time(&rest, SimTime::ZERO, skipped);
+            // The nodes draw other delays, so the failure may come a little later.
+            candidate.stop_at = candidate.stop_at.saturating_add(skipped / 10);
+            if !self.attempt(candidate) {
+                return;
+            }
+            self.shorten();
+        }
+    }
+
+    /// The addresses of the operations and faults that are over before `time`.
+    fn over_before(&self, time: SimTime) -> BTreeSet<u32> {
+        let plan = &self.best.plan;
+        let mut early = BTreeSet::new();
+        let mut with_end = BTreeSet::new();
+        for (place, item) in plan.items.iter().enumerate() {
+            if time_of(item).is_some_and(|it| it < time) && !starts_workload(item) {
+                early.insert(plan.address(place));
+            }
+            if item.action.traits().ended_by.is_some() {
+                with_end.insert(plan.address(place));
+            }
+        }
+        // A crash without a restart is never over.
+        let is_endless = |unit: &[u32]| matches!(unit, [begin] if with_end.contains(begin));
+        let mut units = self.removable(groups(plan));
+        units
+            .retain(|unit| !is_endless(unit) && unit.iter().all(|address| early.contains(address)));
+        units.into_iter().flatten().collect()
     }
 
     /// Searches for the earliest end after `least` by bisection.
