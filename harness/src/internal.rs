@@ -12,6 +12,7 @@ pub use crate::support::atomic_file::{
 };
 pub use crate::support::counting_writer::CountingWriter;
 pub use crate::support::interrupt::{cancel_on_interrupt, set_signal_ignored};
+pub use crate::support::memory::address_limit;
 pub use crate::support::parallel::{Cutoff, try_seeds};
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;

@@ -2,7 +2,8 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-const MEGABYTE: u64 = 1 << 20;
+use crate::support::memory::{MEGABYTE, address_limit, physical_limit, resident};
+
 /// Each thread has caches of its own, so a search gets one thread for so much memory.
 const MEMORY_PER_THREAD: u64 = 256 * MEGABYTE;
 /// The limit on memory if the system does not say how much it has.
@@ -67,40 +68,9 @@ impl MemoryLimit {
     }
 }
 
-/// The bytes that this process has in memory.
-fn resident() -> Option<u64> {
-    Some(read_number("/proc/self/status", "VmRSS:")? * 1024)
-}
-
 /// The bytes that this process can safely use. The rest is a reserve, because a table doubles between two checks.
 fn offered() -> Option<u64> {
-    let physical = [
-        Some(read_number("/proc/meminfo", "MemAvailable:")? * 1024 + resident()?),
-        control_group_limit(),
-    ];
+    let physical = physical_limit()? / 3 * 2;
     // An allocator reserves much more address space than it uses.
-    let addresses =
-        ["Max address space", "Max data size"].map(|name| read_number("/proc/self/limits", name));
-    let physical = physical.into_iter().flatten().map(|bytes| bytes / 3 * 2);
-    physical.chain(addresses.into_iter().flatten().map(|bytes| bytes / 3)).min()
-}
-
-/// The limit of a container or a batch job: the smallest of the process's control group and its parents.
-fn control_group_limit() -> Option<u64> {
-    let groups = std::fs::read_to_string("/proc/self/cgroup").ok()?;
-    let own = groups.lines().find_map(|line| line.strip_prefix("0::")).unwrap_or("/");
-    let groups = std::path::Path::new(own).ancestors();
-    let files = groups.map(|group| format!("/sys/fs/cgroup{}/memory.max", group.display()));
-    let of_version_1 = String::from("/sys/fs/cgroup/memory/memory.limit_in_bytes");
-    files.chain([of_version_1]).filter_map(|file| read_number(&file, "")).min()
-}
-
-/// The number after `label` in one of Linux's status files.
-fn read_number(file: &str, label: &str) -> Option<u64> {
-    if !cfg!(target_os = "linux") {
-        return None;
-    }
-    let text = std::fs::read_to_string(file).ok()?;
-    let rest = text.lines().find_map(|line| line.strip_prefix(label))?;
-    rest.split_whitespace().next()?.parse().ok()
+    Some(address_limit().map_or(physical, |addresses| physical.min(addresses / 3)))
 }

@@ -6,6 +6,7 @@ pub(crate) mod counting_writer;
 pub(crate) mod differing;
 pub(crate) mod interrupt;
 pub(crate) mod log;
+pub(crate) mod memory;
 pub(crate) mod names;
 pub(crate) mod panics;
 pub(crate) mod parallel;

@@ -10,6 +10,7 @@ mod backlog;
 mod conclude;
 pub(crate) mod drawn;
 mod goals;
+mod headroom;
 pub(crate) mod idle;
 mod ignored;
 mod lateness;
@@ -59,6 +60,7 @@ use crate::support::panics;
 use backlog::Backlog;
 use drawn::Drawn;
 use goals::GoalState;
+use headroom::Headroom;
 use idle::{Cost, IdleMeter};
 pub(crate) use ignored::Ignored;
 use lives::{Lives, Transition};
@@ -140,6 +142,7 @@ pub struct Runner {
     idle: IdleMeter,
     /// Present if the run has so many nodes that their messages can fill the memory.
     backlog: Option<Box<Backlog>>,
+    headroom: Headroom,
 
     // What the checks have found.
     failure: Option<Failure>,
@@ -161,7 +164,7 @@ pub struct Runner {
 orrery_sim::clone_by_fields! {
     Runner: definition new_version case administrative world hosted is_driven gauge explains monitors stretch membership conformance oracles
     goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
-    transitions outages idle backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
+    transitions outages idle backlog headroom failure violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
@@ -213,6 +216,7 @@ impl Runner {
                 .host()
                 .map(|host| Hosted::new(host.begin(&case, &mut world), options.check_purity)),
             backlog: Backlog::of(case.nodes).map(Box::new),
+            headroom: Headroom::new(case.nodes),
             definition,
             case: Arc::new(case),
             world,
@@ -265,6 +269,12 @@ impl Runner {
             return false;
         }
         let events = self.world.events();
+        if events >= self.headroom.due
+            && let Some(megabytes) = self.headroom.check()
+        {
+            self.cut_short(self.short_memory(megabytes));
+            return false;
+        }
         if let Some(gauge) = &self.gauge
             && events.is_multiple_of(Gauge::INTERVAL)
         {
@@ -307,6 +317,14 @@ impl Runner {
             "end the run before that time, or raise `event_budget`"
         };
         format!("the budget of {budget} events was spent at {now}: {advice}")
+    }
+
+    #[cold]
+    fn short_memory(&self, megabytes: u64) -> String {
+        format!(
+            "memory ran short at {}, with {megabytes} MB in use: use fewer nodes or a shorter run, or give it more memory",
+            self.world.now()
+        )
     }
 
     /// Lets the world make its next event. Returns whether there was one, or why the run cannot go on.
