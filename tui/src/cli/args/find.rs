@@ -68,7 +68,7 @@ pub(in crate::cli) struct Hunt {
     #[arg(long)]
     pub all_suspects: bool,
     /// The number of threads [default: one per core]
-    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(0..=4_096))]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = super::values::jobs(0))]
     pub jobs: usize,
     /// Save the progress in a file, so that the same command resumes the hunt
     #[arg(long, value_name = "FILE")]
@@ -147,7 +147,7 @@ pub(in crate::cli) struct Explore {
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: Option<u32>,
     /// How many threads search; the result does not depend on it [default: one per core]
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = super::values::jobs(0))]
     pub jobs: usize,
     /// Stop every clock; required by protocols that read clocks
     #[arg(long)]
@@ -190,7 +190,7 @@ pub(in crate::cli) struct Sweep {
     #[arg(long = "bug", value_name = "ID")]
     pub bugs: Vec<String>,
     /// How many runs to make at a time [default: one per core]
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = super::values::jobs(0))]
     pub jobs: usize,
     /// Stop at the first seed whose run is not as expected
     #[arg(long)]

@@ -9,7 +9,7 @@ mod maintain;
 mod run;
 mod shorthands;
 mod start;
-mod values;
+pub(super) mod values;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;

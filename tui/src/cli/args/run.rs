@@ -91,7 +91,7 @@ pub(in crate::cli) struct Compare {
     #[command(flatten)]
     pub shorthands: Shorthands,
     /// How many runs to make at a time [default: one per core]
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = super::values::jobs(0))]
     pub jobs: usize,
     /// Print one JSON object
     #[arg(long)]
@@ -107,7 +107,7 @@ pub(in crate::cli) struct Answers {
     #[arg(long, value_name = "N")]
     pub runs: Option<std::num::NonZeroU64>,
     /// How many runs to make at a time [default: one per core]
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    #[arg(long, default_value_t = 0, hide_default_value = true, value_parser = super::values::jobs(0))]
     pub jobs: usize,
     /// Print one JSON object
     #[arg(long)]

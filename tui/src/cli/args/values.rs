@@ -2,7 +2,22 @@
 
 use std::str::FromStr;
 
+use clap::builder::TypedValueParser;
 use orrery_harness::sweep::Shard;
+
+/// The most threads of a command. A system soon refuses to start many more.
+const MAX_JOBS: u64 = 4_096;
+
+/// Reads the value of `--jobs`.
+pub(in crate::cli) fn jobs(least: u64) -> impl TypedValueParser<Value = usize> {
+    clap::builder::RangedU64ValueParser::new().range(least..=MAX_JOBS)
+}
+
+/// Reads the value of `--jobs` where 0 has no meaning.
+#[cfg(feature = "course")]
+pub(in crate::cli) fn nonzero_jobs() -> impl TypedValueParser<Value = std::num::NonZero<usize>> {
+    jobs(1).try_map(std::num::NonZero::try_from)
+}
 
 /// The part of a sweep to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

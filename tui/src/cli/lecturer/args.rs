@@ -47,7 +47,7 @@ pub(in crate::cli) struct Calibrate {
     #[arg(long, value_name = "FILE")]
     pub course: Option<PathBuf>,
     /// How many runs to make at a time [default: one per core]
-    #[arg(long)]
+    #[arg(long, value_parser = crate::cli::args::values::nonzero_jobs())]
     pub jobs: Option<NonZero<usize>>,
     /// Print one JSON object
     #[arg(long)]
@@ -105,7 +105,7 @@ pub(in crate::cli) struct Grade {
     #[arg(long, value_name = "FILE", default_value = Course::FILE)]
     pub course: PathBuf,
     /// How many submissions to test at a time [default: one per core]
-    #[arg(long)]
+    #[arg(long, value_parser = crate::cli::args::values::nonzero_jobs())]
     pub jobs: Option<NonZero<usize>>,
     /// Test one part of the submissions, such as 1/4, and only save the results. `auto` is as for `sweep`
     #[arg(long, value_name = "I/N|auto")]

@@ -62,7 +62,7 @@ pub(in crate::cli) struct Test {
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MAX_SEEDS))]
     pub seeds: Option<u64>,
     /// How many runs to make at a time [default: one per core]
-    #[arg(long)]
+    #[arg(long, value_parser = crate::cli::args::values::nonzero_jobs())]
     pub jobs: Option<NonZero<usize>>,
     /// Print one JSON object
     #[arg(long)]
