@@ -52,6 +52,7 @@ pub mod real {
 
 /// One step of a run: an event, its cause and its consequences.
 pub mod step {
+    pub use crate::network::LinkSet;
     pub use crate::world::step::*;
 }
 

@@ -2,7 +2,7 @@
 
 use orrery_sim::client::HistoryKind;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::step::{ActionOutcome, Arrival, Event, Step};
+use orrery_sim::step::{ActionOutcome, Arrival, Event, LinkSet, Step};
 use orrery_sim::{Kind, NodeId, OperationId, Position, ProcessId, Protocol};
 
 /// What happened to a node, and its consequences.
@@ -69,7 +69,7 @@ pub(super) const fn action_event<P: Protocol>(word: &'static str, node: NodeId) 
         word,
         node: Some(node),
         client: None,
-        pairs: Vec::new(),
+        pairs: LinkSet::new(),
         message: None,
         detail: String::new(),
         changed: true,

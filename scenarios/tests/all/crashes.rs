@@ -78,7 +78,7 @@ fn involved(row: &Row, rows: &[Row]) -> BTreeSet<NodeId> {
     if matches!(row.kind, RowKind::Fault { word: "cut", .. }) {
         for earlier in rows.iter().take_while(|other| other.number < row.number) {
             if let RowKind::Fault { word: "cut" | "clog", pairs } = &earlier.kind {
-                nodes.extend(pairs.iter().flat_map(|(from, to)| [*from, *to]));
+                nodes.extend(pairs.iter().flat_map(<[NodeId; 2]>::from));
             }
         }
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::faults::groups::Groups;
 use crate::faults::ledger::{Counters, Ledger, WriteCount};
+use crate::network::LinkSet;
 use crate::network::Topology;
 use crate::network::link::LinkUsage;
 use crate::nodes::borrowed::{Form, HistoryRef, JournalRef, either};
@@ -267,12 +268,12 @@ impl<'a, N: Node> WorldRef<'a, N> {
     }
 
     /// The directed pairs that are cut, in order. Messages that reach the end of such a link are lost.
-    pub fn closed_pairs(self) -> Vec<(NodeId, NodeId)> {
+    pub fn closed_pairs(self) -> LinkSet {
         either!(self.world, world => world.closed_pairs())
     }
 
     /// The directed pairs that are clogged, in order. Messages that reach the end of such a link wait.
-    pub fn clogged_pairs(self) -> Vec<(NodeId, NodeId)> {
+    pub fn clogged_pairs(self) -> LinkSet {
         either!(self.world, world => world.clogged_pairs())
     }
 

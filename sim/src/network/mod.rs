@@ -2,6 +2,7 @@
 
 mod geography;
 pub(crate) mod link;
+mod link_set;
 mod topology;
 
 use std::collections::BTreeMap;
@@ -11,6 +12,7 @@ use crate::support::id::NodeId;
 
 pub use geography::Geography;
 use link::Link;
+pub use link_set::LinkSet;
 pub use topology::Topology;
 
 /// The properties of all links: a default, and exceptions for single links.

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::faults::plan::{ActionKind, MessageAddress};
+use crate::network::LinkSet;
 use crate::nodes::context::{Effect, Ending};
 use crate::nodes::node::Protocol;
 use crate::storage::{DiskError, Position};
@@ -161,7 +162,7 @@ pub struct ActionOutcome {
     /// The client that it affected.
     pub client: Option<ClientId>,
     /// The directed links that were closed or opened.
-    pub pairs: Vec<(NodeId, NodeId)>,
+    pub pairs: LinkSet,
     /// The message that it affected.
     pub message: Option<MessageAddress>,
     /// Further details as text.

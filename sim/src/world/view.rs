@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use crate::faults::bug::Bugs;
 use crate::faults::ledger::{Counters, Ledger, Probes, WriteCount};
 use crate::faults::plan::MessageAddress;
+use crate::network::LinkSet;
 use crate::network::Topology;
 use crate::network::link::LinkUsage;
 use crate::nodes::client::HistoryEntry;
@@ -232,13 +233,13 @@ impl<N: Node> World<N> {
     }
 
     /// The directed pairs that are cut, in order. Messages that arrive there are lost.
-    pub fn closed_pairs(&self) -> Vec<(NodeId, NodeId)> {
-        self.network.barriers.pairs(Barrier::Cut)
+    pub fn closed_pairs(&self) -> LinkSet {
+        self.network.barriers.pairs(Barrier::Cut).clone()
     }
 
     /// The directed pairs that are clogged, in order. Messages that arrive there wait.
-    pub fn clogged_pairs(&self) -> Vec<(NodeId, NodeId)> {
-        self.network.barriers.pairs(Barrier::Clog)
+    pub fn clogged_pairs(&self) -> LinkSet {
+        self.network.barriers.pairs(Barrier::Clog).clone()
     }
 
     /// The usage of each link to which a bandwidth has applied, by sender and receiver.

@@ -36,8 +36,8 @@ fn clogged() -> Setup<Lab> {
 fn what_comes_to_a_clog_waits_and_arrives_in_order_when_it_is_healed() {
     let mut world = world(clogged());
     let mut steps = run(&mut world, 34);
-    assert_eq!(world.clogged_pairs(), [(N1, N2)]);
-    assert_eq!(world.closed_pairs(), []);
+    assert_eq!(world.clogged_pairs().to_vec(), [(N1, N2)]);
+    assert_eq!(world.closed_pairs().to_vec(), []);
     assert_eq!(world.kept_back().count(), 2);
     assert_eq!(diary(&world, N2), [""; 0]);
     steps.extend(run(&mut world, 1_000));
@@ -196,7 +196,7 @@ fn after_the_calm_everything_arrives_once() {
     let mut world: World<Puppet> = world(setup);
     run(&mut world, 100);
     assert_eq!(world.kept_back().count(), 0);
-    assert_eq!((world.clogged_pairs(), world.closed_pairs()), (vec![], vec![]));
+    assert_eq!((world.clogged_pairs().to_vec(), world.closed_pairs().to_vec()), (vec![], vec![]));
     let lost = world.counters().lost;
     let steps = run(&mut world, 200);
     assert_eq!(world.counters().lost, lost);

@@ -137,7 +137,7 @@ fn a_one_way_cut_leaves_the_way_back_open() {
     let world = after_a_second(setup);
     assert_eq!(diary(&world, N1), ["10ms Ping(1) from n2"]);
     assert!(diary(&world, N2).is_empty());
-    assert_eq!(world.closed_pairs(), [(N1, N2)]);
+    assert_eq!(world.closed_pairs().to_vec(), [(N1, N2)]);
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn overlapping_cuts_heal_one_by_one() {
     ];
     let mut world = world(setup);
     run(&mut world, 20);
-    assert_eq!(world.closed_pairs(), [(N1, N2), (N2, N1), (N2, N3), (N3, N2)]);
+    assert_eq!(world.closed_pairs().to_vec(), [(N1, N2), (N2, N1), (N2, N3), (N3, N2)]);
     run(&mut world, 100);
     assert_eq!(diary(&world, N2), ["50ms Ping(3) from n1"]);
     assert!(world.closed_pairs().is_empty());
@@ -165,7 +165,7 @@ fn isolating_a_role_cuts_off_whoever_has_it_then() {
     setup.plan.items = vec![at_time(5, Action::Cut(Cut::Isolate(role("leader"))))];
     let world = after_a_second(setup);
     assert_eq!(diary(&world, N3), ["10ms Ping(7) from n1"]);
-    assert_eq!(world.closed_pairs(), [(N1, N2), (N2, N1), (N2, N3), (N3, N2)]);
+    assert_eq!(world.closed_pairs().to_vec(), [(N1, N2), (N2, N1), (N2, N3), (N3, N2)]);
 }
 
 #[test]

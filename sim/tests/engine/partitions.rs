@@ -26,7 +26,7 @@ fn cut(shape: Cut) -> Action<Wish> {
 type Pairs = Vec<(NodeId, NodeId)>;
 
 fn closed(setup: Setup<Lab>) -> Pairs {
-    after_a_second(setup).closed_pairs()
+    after_a_second(setup).closed_pairs().to_vec()
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn an_intervention_draws_by_its_event() {
             assert!(world.intervene(&Action::Heal(None)).unwrap());
         }
         assert!(world.intervene(&cut(Cut::Halves)).unwrap());
-        world.closed_pairs()
+        world.closed_pairs().to_vec()
     };
     assert_eq!(drawn(2), drawn(2));
     let all: BTreeSet<Pairs> = (0..10).map(drawn).collect();
@@ -127,7 +127,7 @@ fn a_flapping_keeps_its_times_and_draws_anew() {
                 (_, _) => assert!(ms(50) <= since && since < ms(90), "{since}"),
             }
             if outcome.word == "flap" {
-                shapes.insert(outcome.pairs.clone());
+                shapes.insert(outcome.pairs.to_vec());
             }
             last = (*time, outcome.word);
         }

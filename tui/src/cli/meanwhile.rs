@@ -32,7 +32,7 @@ impl Meanwhile {
         let now = row.time.as_nanos();
         if let RowKind::Fault { word, pairs } = &row.kind {
             self.fault(FaultWord::of(word).change(), row, now);
-            self.links(FaultWord::of(word).traits().closes_links, pairs, row, now);
+            self.links(FaultWord::of(word).traits().closes_links, &pairs.to_vec(), row, now);
         }
         if let (Some(node), Some(role)) = (row.node, &row.new_role) {
             if leads(role) {

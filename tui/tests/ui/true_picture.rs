@@ -94,7 +94,7 @@ fn check_line(model: &Model, arrow: &Arrow, drawn: &DrawnMessage, buffer: &Buffe
     require(looks_right, || format!("its tip at {tip} has another sign or colour"))?;
 
     let address = arrow.logged.address;
-    let is_cut = model.session().view().closed.contains(&(address.from, address.to));
+    let is_cut = model.session().view().closed.contains((address.from, address.to));
     if !is_cut || !matches!(arrow.fate, Fate::InFlight | Fate::CutOff) {
         return Ok(());
     }

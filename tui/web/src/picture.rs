@@ -100,9 +100,9 @@ fn node(view: &NodeView, drawn: &NodeFigure, words: Option<&Vocabulary>) -> Json
 /// Each cut that a person has made and not healed, and then all other closed links as one.
 fn cuts(model: &Model) -> Vec<Json> {
     let (view, items) = (model.session().view(), model.interventions());
-    let closed: BTreeSet<_> = view.closed.iter().chain(&view.clogged).collect();
+    let closed: BTreeSet<_> = view.closed.iter().chain(view.clogged.iter()).collect();
     let event = |item: &Item<Json>| item.behind().filter(|at| *at < view.event).map(|at| at + 1);
-    let numbers = |(from, to): &(NodeId, NodeId)| [from.0, to.0];
+    let numbers = |(from, to): (NodeId, NodeId)| [from.0, to.0];
     let (mut rest, mut cuts) = (closed.clone(), vec![]);
     for (id, item) in items.iter().enumerate() {
         let ends = |later: &Item<Json>| match &later.action {
@@ -114,10 +114,10 @@ fn cuts(model: &Model) -> Vec<Json> {
             && let Some(row) = event(item).and_then(|event| model.row(event))
             && let RowKind::Fault { pairs, .. } = &row.kind
             && !pairs.is_empty()
-            && pairs.iter().all(|pair| closed.contains(pair))
+            && pairs.iter().all(|pair| closed.contains(&pair))
         {
-            for pair in pairs {
-                rest.remove(pair);
+            for pair in pairs.iter() {
+                rest.remove(&pair);
             }
             cuts.push(json!({"id": id, "pairs": pairs.iter().map(numbers).collect::<Vec<_>>()}));
         }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::predicate::Culprit;
+use orrery_sim::step::LinkSet;
 use orrery_sim::text::{and_more, beginning};
 use orrery_sim::{Duration, EventTime, Labelled, Node, NodeId, Value, World};
 
@@ -165,7 +166,7 @@ fn waiting_nodes<N: Node>(world: &World<N>) -> Vec<String> {
 }
 
 /// What a node waits for, if it is up. `closed` are the directed links that are cut.
-fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -> Option<String> {
+fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &LinkSet) -> Option<String> {
     world.node(id)?;
     let mut waits = Vec::new();
     if let Some(first) = world.waiting_for_disk(id).next() {
@@ -177,8 +178,7 @@ fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -
     } else if waits.is_empty() && world.timers(id).next().is_none() {
         waits.push("for a message, with no timer set".into());
     }
-    let unreached: Vec<NodeId> =
-        closed.iter().filter(|(from, _)| *from == id).map(|(_, to)| *to).collect();
+    let unreached = closed.receivers(id);
     if !unreached.is_empty() {
         waits.push(format!("with no link to {}", listed(&unreached)));
     }

@@ -52,17 +52,17 @@ impl Outages {
         let node = action.node.map(|id| (id, id));
         match action.kind() {
             Some(ActionKind::Crash | ActionKind::Wipe) => {
-                self.end(Outage::Pause, node.as_slice(), now);
+                self.end(Outage::Pause, |link| node == Some(link), now);
                 self.begin(Outage::Crash, node, now);
             }
-            Some(ActionKind::Restart) => self.end(Outage::Crash, node.as_slice(), now),
+            Some(ActionKind::Restart) => self.end(Outage::Crash, |link| node == Some(link), now),
             Some(ActionKind::Pause) => self.begin(Outage::Pause, node, now),
-            Some(ActionKind::Resume) => self.end(Outage::Pause, node.as_slice(), now),
+            Some(ActionKind::Resume) => self.end(Outage::Pause, |link| node == Some(link), now),
             Some(ActionKind::Cut | ActionKind::Flap | ActionKind::Clog) => {
-                self.begin(Outage::Partition, action.pairs.first().copied(), now);
+                self.begin(Outage::Partition, action.pairs.iter().next(), now);
             }
             Some(ActionKind::Heal | ActionKind::Calm) => {
-                self.end(Outage::Partition, &action.pairs, now);
+                self.end(Outage::Partition, |link| action.pairs.contains(link), now);
             }
             _ => {}
         }
@@ -72,9 +72,9 @@ impl Outages {
         self.open.extend(link.map(|link| Open { kind, link, since }));
     }
 
-    fn end(&mut self, kind: Outage, links: &[(NodeId, NodeId)], now: SimTime) {
+    fn end(&mut self, kind: Outage, is_ended: impl Fn((NodeId, NodeId)) -> bool, now: SimTime) {
         let longest = &mut self.longest[kind as usize];
-        for ended in self.open.extract_if(.., |it| it.kind == kind && links.contains(&it.link)) {
+        for ended in self.open.extract_if(.., |it| it.kind == kind && is_ended(it.link)) {
             *longest = (*longest).max(Some(now.since(ended.since)));
         }
     }

@@ -10,7 +10,7 @@ use orrery_sim::plan::{
     Target, Version,
 };
 use orrery_sim::predicate::LEADER;
-use orrery_sim::step::{ActionOutcome, Event};
+use orrery_sim::step::{ActionOutcome, Event, LinkSet};
 use orrery_sim::{ClientId, Duration, Law, Node, NodeId, Probability, World};
 
 use crate::run::runner::Runner;
@@ -138,8 +138,8 @@ pub enum Links {
     Pair(NodeId, NodeId),
     /// All links but those between the neighbours in this ring of all nodes.
     Ring(Vec<NodeId>),
-    /// Any other set, in order.
-    Scattered(Vec<(NodeId, NodeId)>),
+    /// Any other set.
+    Scattered(LinkSet),
 }
 
 /// The messages that a fault selects. An absent part selects all.
@@ -222,12 +222,10 @@ impl FaultKind {
             (ActionKind::Pause, _) => Self::Pause,
             (ActionKind::Resume, _) => Self::Resume,
             (ActionKind::Cut | ActionKind::Flap, _) => {
-                Self::Cut(Links::of(world.closed_pairs(), nodes)?)
+                Self::Cut(Links::of(&world.closed_pairs(), nodes)?)
             }
-            (ActionKind::Clog, _) => Self::Clog(Links::of(outcome.pairs.clone(), nodes)?),
-            (ActionKind::Disconnect, _) => {
-                Self::Disconnect(Links::of(outcome.pairs.clone(), nodes)?)
-            }
+            (ActionKind::Clog, _) => Self::Clog(Links::of(&outcome.pairs, nodes)?),
+            (ActionKind::Disconnect, _) => Self::Disconnect(Links::of(&outcome.pairs, nodes)?),
             (ActionKind::Heal, _) => Self::heal(outcome, action, world),
             (ActionKind::Release, _) => Self::Release,
             (ActionKind::Calm, _) => Self::Calm,
@@ -269,8 +267,8 @@ impl FaultKind {
             _ => ended.push(Lasting::Partition),
         }
         let has_repaired = !outcome.pairs.is_empty() || ended == [Lasting::Partition];
-        let rest = if has_repaired { world.closed_pairs() } else { vec![] };
-        Self::Heal { ended, rest: Links::of(rest, world.divided_nodes()) }
+        let rest = if has_repaired { world.closed_pairs() } else { LinkSet::new() };
+        Self::Heal { ended, rest: Links::of(&rest, world.divided_nodes()) }
     }
 
     /// Whether it changes nodes or links, and not just one message.
@@ -320,60 +318,55 @@ impl Lasting {
 
 impl Links {
     /// The shape of these links among so many nodes. `None` if there are no links.
-    pub(crate) fn of(mut links: Vec<(NodeId, NodeId)>, nodes: u32) -> Option<Self> {
-        links.sort_unstable();
-        links.dedup();
-        let (first_from, first_to) = *links.first()?;
-        let from: BTreeSet<NodeId> = links.iter().map(|link| link.0).collect();
-        let to: BTreeSet<NodeId> = links.iter().map(|link| link.1).collect();
-        if links.len() == from.len() * to.len() {
-            return Some(Self::OneWay { from: Vec::from_iter(from), to: Vec::from_iter(to) });
+    pub(crate) fn of(links: &LinkSet, nodes: u32) -> Option<Self> {
+        let (first_from, first_to) = links.iter().next()?;
+        let from = links.senders();
+        let to = links.reversed().senders();
+        if links.len() == from.len() as u64 * to.len() as u64 {
+            return Some(Self::OneWay { from, to });
         }
-        if nodes > 2 && links == [(first_from, first_to), (first_to, first_from)] {
+        if nodes > 2 && links.len() == 2 && links.contains((first_to, first_from)) {
             return Some(Self::Pair(first_from, first_to));
         }
         // A plan can also cut the links of a service.
         let nodes = from.iter().chain(&to).map(|id| id.0).fold(nodes, u32::max);
+        let is_touched =
+            |node: &NodeId| from.binary_search(node).is_ok() || to.binary_search(node).is_ok();
         let (touched, bridges): (Vec<NodeId>, Vec<NodeId>) =
-            NodeId::all(nodes).partition(|node| from.contains(node) || to.contains(node));
-        let mut sides = Cuts::of_links(&links).groups(touched.iter().copied());
+            NodeId::all(nodes).partition(is_touched);
+        let mut sides = Cuts::of_links(links).groups(touched.into_iter());
         sides.sort_by_key(Vec::len);
-        let side_of =
-            |node: &NodeId| sides.iter().position(|side| side.binary_search(node).is_ok());
-        let between: usize = sides.iter().map(|it| it.len() * (touched.len() - it.len())).sum();
-        if links.len() == between && links.iter().all(|(from, to)| side_of(from) != side_of(to)) {
+        if *links == LinkSet::between_groups(&sides) {
             Some(Self::Sides { sides, bridges })
         } else {
-            Some(ring(&links, nodes).map_or(Self::Scattered(links), Self::Ring))
+            Some(ring(links, nodes).map_or_else(|| Self::Scattered(links.clone()), Self::Ring))
         }
     }
 }
 
-/// The order of the nodes, if the `cut` links leave one ring. They are sorted.
-fn ring(cut: &[(NodeId, NodeId)], nodes: u32) -> Option<Vec<NodeId>> {
-    let count = nodes as usize;
+/// The order of the nodes, if the `cut` links leave one ring.
+fn ring(cut: &LinkSet, nodes: u32) -> Option<Vec<NodeId>> {
+    let count = u64::from(nodes);
     if count < 4 || cut.len() != count * (count - 3) {
         return None;
     }
-    let are_linked = |one: NodeId, other: NodeId| {
-        cut.binary_search(&(one, other)).is_err() && cut.binary_search(&(other, one)).is_err()
-    };
-    let mut rest: Vec<NodeId> = NodeId::all(nodes).collect();
-    let first = rest.remove(0);
+    let open = LinkSet::all(nodes).without(&cut.union(&cut.reversed()));
+    let mut rest: BTreeSet<NodeId> = NodeId::all(nodes).collect();
+    let first = rest.pop_first()?;
     let mut order = vec![first];
     let mut last = first;
     while !rest.is_empty() {
-        last = rest.remove(rest.iter().position(|node| are_linked(last, *node))?);
+        last = open.receivers(last).into_iter().find(|node| rest.remove(node))?;
         order.push(last);
     }
-    are_linked(last, first).then_some(order)
+    open.contains((last, first)).then_some(order)
 }
 
 impl Messages {
     fn of(filter: &MessageFilter, outcome: &ActionOutcome) -> Self {
         // The outcome has the nodes that the roles of the filter have selected.
-        let (from, to) = match (outcome.pairs.first(), &filter.from) {
-            (Some((from, to)), _) => (Some(*from), Some(*to)),
+        let (from, to) = match (outcome.pairs.iter().next(), &filter.from) {
+            (Some((from, to)), _) => (Some(from), Some(to)),
             (None, Some(_)) => (outcome.node, None),
             (None, None) => (None, outcome.node),
         };

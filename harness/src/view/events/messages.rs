@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::{ActionKind, MessageAddress};
-use orrery_sim::step::{Arrival, Event, Outcome, Passage};
+use orrery_sim::step::{Arrival, Event, LinkSet, Outcome, Passage};
 use orrery_sim::units::Topic;
 use orrery_sim::{Effect, NodeId, Protocol, SimTime, World};
 
@@ -167,8 +167,8 @@ pub struct MessageLog {
     outboxes: BTreeMap<NodeId, VecDeque<Unsent>>,
     /// The message that a Byzantine node has forged last. It has the topic of the lie, and not that of the truth.
     forged: Option<MessageAddress>,
-    /// The directed links that are cut now, sorted.
-    cut_links: Vec<(NodeId, NodeId)>,
+    /// The directed links that are cut now.
+    cut_links: LinkSet,
 }
 
 impl MessageLog {
@@ -186,8 +186,7 @@ impl MessageLog {
             Event::Arrive { message, arrival, .. } => {
                 let mut fate = Fate::of_arrival(*arrival);
                 // The engine also says `CutOff` of a message that dies with its connection, on a link that is whole.
-                let is_link_cut =
-                    || self.cut_links.binary_search(&(message.from, message.to)).is_ok();
+                let is_link_cut = || self.cut_links.contains((message.from, message.to));
                 if fate == Fate::CutOff && !is_link_cut() {
                     fate = Fate::Lost;
                 }
@@ -195,7 +194,6 @@ impl MessageLog {
             }
             Event::Action(action) => {
                 self.cut_links = world.closed_pairs();
-                self.cut_links.sort_unstable();
                 if action.changed
                     && action.kind() == Some(ActionKind::Drop)
                     && let Some(address) = action.message

@@ -1,46 +1,38 @@
 //! Which nodes can reach each other.
 
-use std::collections::BTreeSet;
-
+use orrery_sim::step::LinkSet;
 use orrery_sim::{Node, NodeId, World};
 
 use crate::view::events::snapshot::WorldView;
 
 /// The directed links that carry no messages.
-pub(crate) struct Cuts(BTreeSet<(NodeId, NodeId)>);
+pub(crate) struct Cuts(LinkSet);
 
 impl Cuts {
     pub(crate) fn of_view(view: &WorldView) -> Self {
-        Self(view.closed.iter().chain(&view.clogged).copied().collect())
+        Self(view.closed.union(&view.clogged))
     }
 
     pub(super) fn of_world<N: Node>(world: &World<N>) -> Self {
-        Self(world.closed_pairs().into_iter().chain(world.clogged_pairs()).collect())
+        Self(world.closed_pairs().union(&world.clogged_pairs()))
     }
 
-    pub(super) fn of_links(links: &[(NodeId, NodeId)]) -> Self {
-        Self(links.iter().copied().collect())
+    pub(super) fn of_links(links: &LinkSet) -> Self {
+        Self(links.clone())
     }
 
-    pub(crate) fn links(&self) -> Vec<(NodeId, NodeId)> {
-        self.0.iter().copied().collect()
+    pub(crate) fn links(&self) -> LinkSet {
+        self.0.clone()
     }
 
     /// The strongly connected components of these nodes.
     pub(crate) fn groups(&self, nodes: impl Iterator<Item = NodeId>) -> Vec<Vec<NodeId>> {
         let mut rest: Vec<NodeId> = nodes.collect();
         let mut groups = vec![];
-        while let Some(first) = rest.first().copied() {
-            let unreached = |link: fn(NodeId, NodeId) -> (NodeId, NodeId)| {
-                let mut open = vec![first];
-                let mut others = rest[1..].to_vec();
-                while let Some(from) = open.pop() {
-                    open.extend(others.extract_if(.., |to| !self.0.contains(&link(from, *to))));
-                }
-                others
-            };
-            let apart =
-                [unreached(|from, to| (from, to)), unreached(|from, to| (to, from))].concat();
+        let reversed = self.0.reversed();
+        while let Some((first, others)) = rest.split_first() {
+            let mut apart = self.0.unreached(*first, others);
+            apart.append(&mut reversed.unreached(*first, others));
             groups.push(rest.extract_if(.., |node| !apart.contains(node)).collect());
         }
         groups

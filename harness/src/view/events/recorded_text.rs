@@ -4,7 +4,7 @@
 //! releases. A stored recording has each kind of action. What people read is in `words`.
 
 use orrery_sim::plan::ActionKind;
-use orrery_sim::step::{ActionOutcome, Arrival, Event};
+use orrery_sim::step::{ActionOutcome, Arrival, Event, LinkSet};
 use orrery_sim::{Labelled, NodeId, Protocol, Value};
 
 use crate::run::notation::words::Words;
@@ -51,7 +51,7 @@ pub(crate) fn event<P: Protocol>(
             row.title = String::from(if *is_waiting { "synced (waits)" } else { "synced" });
         }
         Event::SyncFailed { error, is_waiting, .. } => {
-            row.kind = RowKind::Fault { word: "sync", pairs: vec![] };
+            row.kind = RowKind::Fault { word: "sync", pairs: LinkSet::new() };
             let waits = if *is_waiting { ", waits" } else { "" };
             row.title = format!("sync failed ({error}{waits})");
         }
@@ -121,24 +121,29 @@ fn action_title(performed: &ActionOutcome) -> String {
 }
 
 /// Directed links in a few words. `n1 n2 | n3 n4` means both ways between two groups.
-pub(crate) fn sides(pairs: &[(NodeId, NodeId)]) -> String {
-    let mut left: Vec<NodeId> = pairs.iter().map(|(from, _)| *from).collect();
-    left.dedup();
-    let of = |from: NodeId| -> Vec<NodeId> {
-        pairs.iter().filter(|(sender, _)| *sender == from).map(|(_, to)| *to).collect()
-    };
-    let is_both_ways = pairs.iter().all(|(from, to)| pairs.contains(&(*to, *from)));
+pub(crate) fn sides(pairs: &LinkSet) -> String {
+    let senders = pairs.senders();
     let names =
         |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-    if let (true, Some(first)) = (is_both_ways, left.first()) {
-        let other = of(*first);
-        let side: Vec<NodeId> = left.iter().copied().filter(|id| !other.contains(id)).collect();
-        if side.iter().all(|id| of(*id) == other) {
+    if let Some(first) = senders.first()
+        && *pairs == pairs.reversed()
+    {
+        let other = pairs.receivers(*first);
+        let mut side = senders.clone();
+        side.retain(|id| other.binary_search(id).is_err());
+        let groups = [side, other];
+        let between = LinkSet::between_groups(&groups);
+        let [side, other] = groups;
+        let further_senders = pairs.without(&between).senders();
+        if between.without(pairs).is_empty()
+            && further_senders.iter().all(|id| side.binary_search(id).is_err())
+        {
             return format!("{} | {}", names(&side), names(&other));
         }
     }
-    let one = |from: &NodeId| format!("{from}>{}", names(&of(*from)).replace(' ', ","));
-    left.iter().map(one).collect::<Vec<_>>().join(" ")
+    let one =
+        |from: &NodeId| format!("{from}>{}", names(&pairs.receivers(*from)).replace(' ', ","));
+    senders.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
 impl Row {
@@ -147,7 +152,7 @@ impl Row {
     pub fn title_with_sides(&self) -> String {
         match (&self.kind, self.node) {
             (RowKind::Fault { word, pairs }, Some(node)) if !pairs.is_empty() => {
-                let is_bridge = pairs.iter().all(|(from, to)| *from != node && *to != node);
+                let is_bridge = pairs.iter().all(|(from, to)| from != node && to != node);
                 let bridge =
                     if is_bridge { format!(", with {node} as a bridge") } else { String::new() };
                 let whole = format!("{word} {}{bridge}", sides(pairs));

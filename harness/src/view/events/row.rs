@@ -4,7 +4,7 @@ pub use crate::run::notation::effect::{EffectKind, EffectRow};
 pub use crate::run::notation::note::NoteRow;
 use crate::run::verdict::failure::FailureTitle;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::step::Arrival;
+use orrery_sim::step::{Arrival, LinkSet};
 use orrery_sim::{ClientId, NodeId, SimTime};
 
 /// A description of one event.
@@ -100,7 +100,7 @@ pub enum RowKind {
         /// The name of the action, such as `crash`.
         word: &'static str,
         /// The directed links that were closed or opened.
-        pairs: Vec<(NodeId, NodeId)>,
+        pairs: LinkSet,
     },
     /// A node's code panicked, which ends the run.
     Panic,

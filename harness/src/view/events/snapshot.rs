@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::plan::{Behaviour, MessageAddress};
+use orrery_sim::step::LinkSet;
 use orrery_sim::{ClientId, Labelled, Node, NodeId, Protocol, Sequence, Value, World};
 use orrery_sim::{LocalTime, SimTime, WallTime};
 
@@ -27,11 +28,11 @@ pub struct WorldView {
     pub in_flight: Vec<FlightView>,
     /// The messages that a hold keeps back.
     pub kept_back: Vec<FlightView>,
-    /// Directed links that are cut, in order.
-    pub closed: Vec<(NodeId, NodeId)>,
-    /// Directed links that are clogged, in order. Messages that reach their end wait. A recording does not contain
+    /// Directed links that are cut.
+    pub closed: LinkSet,
+    /// Directed links that are clogged. Messages that reach their end wait. A recording does not contain
     /// them.
-    pub clogged: Vec<(NodeId, NodeId)>,
+    pub clogged: LinkSet,
     /// The operations of clients so far, in the order of invocation. At least the last [`SHOWN`].
     pub operations: Vec<OperationView>,
     /// The number of older operations that are left out.

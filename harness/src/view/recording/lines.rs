@@ -276,7 +276,7 @@ impl KindLine {
             RowKind::GiveUp { client } => Self::GiveUp { client: Text(client) },
             RowKind::Fault { word, pairs } => Self::Fault {
                 word: word.to_string(),
-                pairs: pairs.into_iter().map(|(from, to)| [Text(from), Text(to)]).collect(),
+                pairs: pairs.iter().map(|(from, to)| [Text(from), Text(to)]).collect(),
             },
             RowKind::Panic => Self::Panic,
         }

@@ -60,7 +60,7 @@ pub fn recorded_fault(row: &Row, nodes: u32) -> Option<Fault> {
         ActionKind::Wipe => FaultKind::Wipe,
         ActionKind::Calm => FaultKind::Calm,
         ActionKind::ClockRate => FaultKind::ClockRate(detail?.split_once(" ppb")?.0.parse().ok()?),
-        ActionKind::Cut | ActionKind::Flap => FaultKind::Cut(Links::of(pairs.clone(), nodes)?),
+        ActionKind::Cut | ActionKind::Flap => FaultKind::Cut(Links::of(pairs, nodes)?),
         ActionKind::Heal if !pairs.is_empty() => {
             FaultKind::Heal { ended: vec![Lasting::Partition], rest: None }
         }

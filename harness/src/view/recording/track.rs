@@ -6,7 +6,7 @@ use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Damage;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::step::{Arrival, Event, Outcome, Passage};
+use orrery_sim::step::{Arrival, Event, LinkSet, Outcome, Passage};
 use orrery_sim::{Clock, Node, NodeId, Position, SimTime, TiePolicy, Value, WallRun, World};
 
 use crate::support::differing::Differing;
@@ -29,7 +29,7 @@ pub(super) struct Tracker {
     nodes: Vec<KnownNode>,
     in_flight: VecDeque<Flight>,
     kept_back: Vec<(MessageAddress, AnyMessage)>,
-    closed: Vec<(NodeId, NodeId)>,
+    closed: LinkSet,
     /// The number of entries of the clients' history already reported.
     told: usize,
     /// When the next wall clock will be corrected.
@@ -71,7 +71,7 @@ impl Tracker {
             nodes: blank.into_iter().map(known).collect(),
             in_flight: VecDeque::new(),
             kept_back: vec![],
-            closed: vec![],
+            closed: LinkSet::new(),
             told: 0,
             next_correction: None,
         }
@@ -173,7 +173,7 @@ impl Tracker {
             lists + known.journal.len() + state
         };
         let nodes: usize = self.nodes.iter().map(of_node).sum();
-        nodes + self.in_flight.len() + self.kept_back.len() + self.closed.len()
+        nodes + self.in_flight.len() + self.kept_back.len() + self.closed.len() as usize
     }
 
     /// Adds the changes of wall clocks that were corrected to `nodes`, which already has the other changes.
@@ -320,7 +320,7 @@ impl Tracker {
             return None;
         }
         self.closed = now;
-        Some(self.closed.iter().map(|(from, to)| [Text(*from), Text(*to)]).collect())
+        Some(self.closed.iter().map(|(from, to)| [Text(from), Text(to)]).collect())
     }
 
     fn operations(&mut self, world: &World<AnyNode>) -> Vec<OperationChange> {

@@ -7,6 +7,7 @@
 use std::fmt;
 
 use orrery_sim::client::HistoryKind;
+use orrery_sim::step::LinkSet;
 use orrery_sim::{ClientId, Duration, NodeId};
 
 use crate::run::runner::Runner;
@@ -100,7 +101,7 @@ pub enum Obstacle {
     /// A client has given up, and no request has been answered since it asked.
     GaveUp(ClientId),
     /// These directed links are cut, and all nodes can still reach each other over others.
-    CutLinks(Vec<(NodeId, NodeId)>),
+    CutLinks(LinkSet),
     /// Nodes or clients have waited long when the run ends.
     Blocked(Waiting),
     /// This [rule of liveness](orrery_sim::Monitor::liveness_rules) is violated.
@@ -221,7 +222,7 @@ impl fmt::Display for Obstacle {
                 }
                 _ => write!(f, "A partition splits the nodes into {} groups", groups.len()),
             },
-            Self::CutLinks(links) => match links[..] {
+            Self::CutLinks(links) => match links.iter().take(3).collect::<Vec<_>>()[..] {
                 [(from, to)] => write!(f, "The link from {from} to {to} is cut"),
                 [(one, other), back] if back == (other, one) => {
                     write!(f, "The link between {one} and {other} is cut")

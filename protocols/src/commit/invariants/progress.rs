@@ -200,12 +200,13 @@ impl EverybodyDecides {
 
 /// The live nodes that can reach `id` and each other, including `id`. Empty if some live nodes cannot.
 fn company(id: NodeId, world: WorldRef<'_, Site>) -> Vec<NodeId> {
-    let stopped = [world.closed_pairs(), world.clogged_pairs()].concat();
+    let stopped = world.closed_pairs().union(&world.clogged_pairs());
     let works = |id: NodeId| world.node(id).is_some() && !world.is_paused(id) && !world.is_slow(id);
-    let hears = |other| !stopped.contains(&(id, other)) && !stopped.contains(&(other, id));
+    let hears = |other| !stopped.contains((id, other)) && !stopped.contains((other, id));
     let all = NodeId::all(world.node_count());
     let company: Vec<NodeId> = all.filter(|other| works(*other) && hears(*other)).collect();
-    let is_split = stopped.iter().any(|(from, to)| company.contains(from) && company.contains(to));
+    let is_member = |node: &NodeId| company.binary_search(node).is_ok();
+    let is_split = company.iter().any(|from| stopped.receivers(*from).iter().any(is_member));
     if is_split { vec![] } else { company }
 }
 

@@ -9,6 +9,7 @@ use super::print::part_text;
 use super::shortcut::scalar_at;
 use super::undecided::Undecided;
 use super::{LEADER, Predicate};
+use crate::network::LinkSet;
 use crate::support::id::{ClientId, NodeId};
 use crate::support::value::Value;
 use crate::support::value::parts::Part;
@@ -68,7 +69,7 @@ pub struct EventFacts<'a> {
     /// The receiver.
     pub to: Option<NodeId>,
     /// The links involved, if there are several. `from` and `to` match if one of the links does.
-    pub links: &'a [(NodeId, NodeId)],
+    pub links: &'a LinkSet,
     /// The node at which it happened: the sender of a `send`, the receiver of a `deliver`.
     pub node: Option<NodeId>,
     /// The client whose operation it is.
@@ -91,6 +92,8 @@ pub struct Former<'a> {
     pub state: &'a dyn Fn() -> Value,
 }
 
+static NO_LINKS: LinkSet = LinkSet::new();
+
 impl<'a> EventFacts<'a> {
     /// An event of this kind and name, with all other facts unknown.
     pub fn new(kind: EventKind, name: &'a str) -> Self {
@@ -99,7 +102,7 @@ impl<'a> EventFacts<'a> {
             name,
             from: None,
             to: None,
-            links: &[],
+            links: &NO_LINKS,
             node: None,
             client: None,
             payload: None,
@@ -226,7 +229,7 @@ impl EventPattern {
         if facts.links.is_empty() {
             return is(&self.from, facts.from) && is(&self.to, facts.to);
         }
-        facts.links.iter().any(|(from, to)| is(&self.from, Some(*from)) && is(&self.to, Some(*to)))
+        facts.links.iter().any(|(from, to)| is(&self.from, Some(from)) && is(&self.to, Some(to)))
     }
 }
 

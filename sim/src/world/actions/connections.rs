@@ -5,8 +5,8 @@
 //! are up and can reach each other. The nodes are told right after the event that changed the connection.
 
 use crate::faults::plan::Cut;
-use crate::network::Links;
 use crate::network::link::Order;
+use crate::network::{LinkSet, Links};
 use crate::nodes::call::Call;
 use crate::nodes::node::Node;
 use crate::support::id::NodeId;
@@ -266,7 +266,7 @@ impl<N: Node> World<N> {
         self.begin_connection_event(since);
         self.break_connection(index)?;
         self.schedule_notices();
-        let pairs = vec![(one, other), (other, one)];
+        let pairs = LinkSet::from_iter([(one, other), (other, one)]);
         let detail = format!("no answer for {timeout}");
         self.record_action(ActionOutcome { pairs, detail, ..outcome("disconnect", None) });
         Ok(true)
@@ -278,14 +278,12 @@ impl<N: Node> World<N> {
         cut: &Cut,
     ) -> Result<Option<ActionOutcome>, QueueError> {
         let mut draw = self.fault_draw(self.fault_address(item), 0);
-        let Some(mut pairs) = self.cut_pairs(cut, &mut draw) else { return Ok(None) };
-        pairs.sort_unstable();
+        let Some(pairs) = self.cut_pairs(cut, &mut draw) else { return Ok(None) };
         let mut broken = 0_u32;
         for index in 0..self.connections.all.len() {
             let connection = &self.connections.all[index];
             let [one, other] = connection.ends;
-            let is_selected =
-                [(one, other), (other, one)].iter().any(|pair| pairs.binary_search(pair).is_ok());
+            let is_selected = pairs.contains((one, other)) || pairs.contains((other, one));
             if connection.up.is_some() && is_selected {
                 self.break_connection(index)?;
                 broken += 1;
@@ -399,7 +397,7 @@ impl<N: Node> World<N> {
         let is_waiting = !was_buffered && self.nodes[node.index()].is_buffering;
         let way = if is_up { "to" } else { "from" };
         let waits = if is_waiting { ", waits" } else { "" };
-        let pairs = vec![(node, peer)];
+        let pairs = LinkSet::from_iter([(node, peer)]);
         let detail = format!("{way} {peer}{waits}");
         self.record_action(ActionOutcome {
             pairs,

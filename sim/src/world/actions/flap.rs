@@ -2,6 +2,7 @@
 
 use crate::faults::ledger::Family;
 use crate::faults::plan::Flapping;
+use crate::network::LinkSet;
 use crate::nodes::node::Node;
 use crate::time::queue::QueueError;
 use crate::time::{Duration, SimTime};
@@ -9,7 +10,6 @@ use crate::world::links::Barrier;
 use crate::world::step::ActionOutcome;
 
 use crate::world::actions::outcome;
-use crate::world::actions::shapes::Pairs;
 use crate::world::{QueuedEvent, World};
 
 /// An active flapping.
@@ -29,7 +29,7 @@ pub(in crate::world) struct Flap {
 /// The next phase of a flapping.
 enum Phase {
     /// It cuts these links for this duration.
-    Cut(Pairs, Duration),
+    Cut(LinkSet, Duration),
     /// It cuts nothing for this duration, because no node has the role that it would cut off.
     Skip(Duration),
     /// It ends.
@@ -125,7 +125,7 @@ impl<N: Node> World<N> {
     fn start_cut(
         &mut self,
         index: usize,
-        pairs: Pairs,
+        pairs: LinkSet,
         on: Duration,
     ) -> Result<ActionOutcome, QueueError> {
         let barrier =
@@ -145,7 +145,7 @@ impl<N: Node> World<N> {
 
     /// Ends the current partition and schedules the next one.
     fn end_cut(&mut self, index: usize) -> Result<ActionOutcome, QueueError> {
-        let before = self.network.barriers.pairs(Barrier::Cut);
+        let before = self.network.barriers.pairs(Barrier::Cut).clone();
         let flap = &mut self.flaps[index];
         let address = flap.address;
         let round = flap.round;
@@ -155,8 +155,7 @@ impl<N: Node> World<N> {
             self.network.barriers.open(barrier);
         }
         self.schedule_connection_review();
-        let after = self.network.barriers.pairs(Barrier::Cut);
-        let pairs = before.into_iter().filter(|pair| after.binary_search(pair).is_err()).collect();
+        let pairs = before.without(self.network.barriers.pairs(Barrier::Cut));
         // `round` was already incremented when the cut was made. The time until the next cut is the second draw after
         // the duration of this one.
         let mut draw = self.fault_draw(address, 2 * round - 1);

@@ -1,5 +1,6 @@
 //! Ends faults, one item's or all of them.
 
+use crate::network::LinkSet;
 use crate::nodes::node::Node;
 use crate::support::id::NodeId;
 use crate::time::queue::QueueError;
@@ -8,7 +9,6 @@ use crate::world::step::ActionOutcome;
 
 use crate::world::actions::messages::HeldBy;
 use crate::world::actions::outcome;
-use crate::world::actions::shapes::Pairs;
 use crate::world::{Pending, World};
 
 impl<N: Node> World<N> {
@@ -24,8 +24,7 @@ impl<N: Node> World<N> {
         let before = self.stopped_pairs();
         let changed = self.end_lasting_faults(item);
         let arrived = self.release_clogged()?;
-        let after = self.stopped_pairs();
-        let pairs = before.into_iter().filter(|pair| after.binary_search(pair).is_err()).collect();
+        let pairs = before.without(&self.stopped_pairs());
         let detail = if arrived > 0 { format!("{arrived} messages waited") } else { String::new() };
         Ok(ActionOutcome { pairs, detail, changed, ..outcome("heal", None) })
     }
@@ -58,13 +57,10 @@ impl<N: Node> World<N> {
         was_healed || was_buggified || after < before
     }
 
-    /// The directed pairs that are cut or clogged, in order.
-    fn stopped_pairs(&self) -> Pairs {
+    /// The directed pairs that are cut or clogged.
+    fn stopped_pairs(&self) -> LinkSet {
         let barriers = &self.network.barriers;
-        let mut pairs = [barriers.pairs(Barrier::Cut), barriers.pairs(Barrier::Clog)].concat();
-        pairs.sort_unstable();
-        pairs.dedup();
-        pairs
+        barriers.pairs(Barrier::Cut).union(barriers.pairs(Barrier::Clog))
     }
 
     /// Delivers the messages that waited at links which are no longer clogged, in the order in which they arrived

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::faults::plan::{
     Cut, Disturbance, LinkFault, MessageAddress, MessageFilter, Target, Trigger,
 };
+use crate::network::LinkSet;
 use crate::nodes::node::Node;
 use crate::randomness::random::{Domain, Draw, StreamId};
 use crate::support::id::NodeId;
@@ -15,7 +16,6 @@ use crate::world::step::ActionOutcome;
 
 use crate::world::World;
 use crate::world::actions::outcome;
-use crate::world::actions::shapes::Pairs;
 
 /// A message filter whose targets are resolved.
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ impl Filter {
     }
 
     /// The link that it names, if it names both ends.
-    pub(in crate::world) fn pairs(&self) -> Pairs {
+    pub(in crate::world) fn pairs(&self) -> LinkSet {
         self.from.into_iter().filter_map(|from| self.to.map(|to| (from, to))).collect()
     }
 }

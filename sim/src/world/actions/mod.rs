@@ -19,6 +19,7 @@ pub(super) mod upgrades;
 
 use crate::faults::ledger::{Family, Strikes};
 use crate::faults::plan::{Action, Item, Trigger, Version};
+use crate::network::LinkSet;
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
 use crate::support::text::plural;
@@ -380,7 +381,7 @@ pub(in crate::world) const fn outcome(word: &'static str, node: Option<NodeId>) 
         word,
         node,
         client: None,
-        pairs: Vec::new(),
+        pairs: LinkSet::new(),
         message: None,
         detail: String::new(),
         changed: true,

@@ -1,51 +1,55 @@
 //! The directed pairs that each shape of partition closes, among the nodes `n1` to `n{count}`. Random shapes draw the nodes
 //! on each side.
 
+use std::collections::BTreeSet;
+
+use crate::network::LinkSet;
 use crate::randomness::random::Draw;
 use crate::support::id::NodeId;
 
-pub(in crate::world) type Pairs = Vec<(NodeId, NodeId)>;
-
 /// From each of the first to each of the second.
-pub(in crate::world) fn one_way(from: &[NodeId], to: &[NodeId]) -> Pairs {
-    let pairs = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to)));
-    pairs.filter(|(from, to)| from != to).collect()
+pub(in crate::world) fn one_way(from: &[NodeId], to: &[NodeId]) -> LinkSet {
+    let count = from.iter().chain(to).map(|id| id.0).max().unwrap_or(0);
+    let senders: BTreeSet<NodeId> = from.iter().copied().collect();
+    let receivers: BTreeSet<NodeId> = to.iter().copied().collect();
+    let side_of = |id| (senders.contains(&id), receivers.contains(&id));
+    LinkSet::by_sides(count, side_of, |(is_sender, _), (_, is_receiver)| is_sender && is_receiver)
 }
 
 /// Both ways between each of the first and each of the second.
-pub(in crate::world) fn between(left: &[NodeId], right: &[NodeId]) -> Pairs {
-    let mut pairs = [one_way(left, right), one_way(right, left)].concat();
-    pairs.sort_unstable();
-    pairs.dedup();
-    pairs
+pub(in crate::world) fn between(left: &[NodeId], right: &[NodeId]) -> LinkSet {
+    let rightwards = one_way(left, right);
+    rightwards.union(&rightwards.reversed())
 }
 
 /// Both ways between one node and all others.
-pub(in crate::world) fn isolate(alone: NodeId, count: u32) -> Pairs {
-    let others: Vec<NodeId> = NodeId::all(count).filter(|id| *id != alone).collect();
-    between(&[alone], &others)
+pub(in crate::world) fn isolate(alone: NodeId, count: u32) -> LinkSet {
+    let others = NodeId::all(count).filter(|id| *id != alone);
+    others.flat_map(|other| [(alone, other), (other, alone)]).collect()
 }
 
 /// Both ways between nodes of different groups. Nodes in no group form one more.
-pub(in crate::world) fn groups(groups: &[Vec<NodeId>], count: u32) -> Pairs {
-    let group_of = |id: NodeId| groups.iter().position(|group| group.contains(&id));
-    let group: Vec<_> = NodeId::all(count).map(group_of).collect();
-    let pairs = NodeId::all(count).flat_map(|from| NodeId::all(count).map(move |to| (from, to)));
-    pairs.filter(|(from, to)| group[from.index()] != group[to.index()]).collect()
+pub(in crate::world) fn groups(groups: &[Vec<NodeId>], count: u32) -> LinkSet {
+    let mut groups = groups.to_vec();
+    for group in &mut groups {
+        group.retain(|id| id.0 <= count);
+    }
+    groups.push(NodeId::all(count).collect());
+    LinkSet::between_groups(&groups)
 }
 
 /// Both ways between two halves. If the number of nodes is odd, the second is larger.
-pub(in crate::world) fn halves(count: u32, draw: &mut Draw<'_>) -> Pairs {
+pub(in crate::world) fn halves(count: u32, draw: &mut Draw<'_>) -> LinkSet {
     let nodes = shuffled(NodeId::all(count), draw);
     let (left, right) = nodes.split_at(nodes.len() / 2);
     between(left, right)
 }
 
 /// Both ways between fewer than half of the nodes, and the rest. Two nodes have no minority.
-pub(in crate::world) fn minority(count: u32, draw: &mut Draw<'_>) -> Pairs {
+pub(in crate::world) fn minority(count: u32, draw: &mut Draw<'_>) -> LinkSet {
     let most = u64::from(count.saturating_sub(1) / 2);
     if most == 0 {
-        return vec![];
+        return LinkSet::new();
     }
     let size = 1 + draw.below(most) as usize;
     let nodes = shuffled(NodeId::all(count), draw);
@@ -54,25 +58,19 @@ pub(in crate::world) fn minority(count: u32, draw: &mut Draw<'_>) -> Pairs {
 }
 
 /// Both ways between two halves of the other nodes. Only `bridge` reaches both.
-pub(in crate::world) fn bridge(bridge: NodeId, count: u32, draw: &mut Draw<'_>) -> Pairs {
+pub(in crate::world) fn bridge(bridge: NodeId, count: u32, draw: &mut Draw<'_>) -> LinkSet {
     let nodes = shuffled(NodeId::all(count).filter(|id| *id != bridge), draw);
     let (left, right) = nodes.split_at(nodes.len() / 2);
     between(left, right)
 }
 
 /// Each node reaches only its two neighbours on a ring.
-pub(in crate::world) fn ring(count: u32, draw: &mut Draw<'_>) -> Pairs {
+pub(in crate::world) fn ring(count: u32, draw: &mut Draw<'_>) -> LinkSet {
     let nodes = shuffled(NodeId::all(count), draw);
-    let mut position = vec![0; nodes.len()];
-    for (index, id) in nodes.iter().enumerate() {
-        position[id.index()] = index;
-    }
-    let is_far = |from: NodeId, to: NodeId| {
-        let apart = position[from.index()].abs_diff(position[to.index()]);
-        apart > 1 && apart + 1 < nodes.len()
-    };
-    let pairs = NodeId::all(count).flat_map(|from| NodeId::all(count).map(move |to| (from, to)));
-    pairs.filter(|(from, to)| is_far(*from, *to)).collect()
+    let successors = nodes.iter().cycle().skip(1);
+    let neighbours = nodes.iter().zip(successors);
+    let open = neighbours.flat_map(|(one, next)| [(*one, *next), (*next, *one)]).collect();
+    LinkSet::all(count).without(&open)
 }
 
 /// The nodes in a random order. Every order is equally likely.
@@ -98,14 +96,14 @@ mod tests {
         ids.map(NodeId)
     }
 
-    fn plain(pairs: &Pairs) -> Vec<(u32, u32)> {
+    fn plain(pairs: &LinkSet) -> Vec<(u32, u32)> {
         pairs.iter().map(|(from, to)| (from.0, to.0)).collect()
     }
 
     /// The nodes that each node still reaches, in order of the nodes.
-    fn reached(pairs: &Pairs, count: u32) -> Vec<Vec<u32>> {
+    fn reached(pairs: &LinkSet, count: u32) -> Vec<Vec<u32>> {
         let reach = |from: NodeId| {
-            let open = NodeId::all(count).filter(|to| from != *to && !pairs.contains(&(from, *to)));
+            let open = NodeId::all(count).filter(|to| from != *to && !pairs.contains((from, *to)));
             open.map(|to| to.0).collect()
         };
         NodeId::all(count).map(reach).collect()
@@ -126,7 +124,7 @@ mod tests {
 
     #[test]
     fn halves_are_two_cliques_of_half_the_nodes() {
-        let mut seen = std::collections::BTreeSet::new();
+        let mut seen = BTreeSet::new();
         for mut draw in draws() {
             let pairs = halves(5, &mut draw);
             let reached = reached(&pairs, 5);
@@ -141,7 +139,7 @@ mod tests {
 
     #[test]
     fn a_minority_is_less_than_half() {
-        let mut sizes = std::collections::BTreeSet::new();
+        let mut sizes = BTreeSet::new();
         for mut draw in draws() {
             let pairs = minority(5, &mut draw);
             let groups: Vec<usize> =
@@ -149,7 +147,7 @@ mod tests {
             let small = *groups.iter().min().unwrap();
             assert_eq!(groups.iter().filter(|size| **size == small).count(), small);
             sizes.insert(small);
-            assert_eq!(pairs.len(), 2 * small * (5 - small));
+            assert_eq!(pairs.len() as usize, 2 * small * (5 - small));
         }
         assert!(sizes.iter().copied().eq([1, 2]), "{sizes:?}");
         assert!(draws().all(|mut draw| minority(2, &mut draw).is_empty()));
@@ -169,7 +167,7 @@ mod tests {
 
     #[test]
     fn on_a_ring_each_reaches_its_two_neighbours_and_all_are_connected() {
-        let mut seen = std::collections::BTreeSet::new();
+        let mut seen = BTreeSet::new();
         for mut draw in draws() {
             let pairs = ring(5, &mut draw);
             let reached = reached(&pairs, 5);

@@ -2,12 +2,13 @@
 
 use crate::faults::plan::{Action, Cut, Target};
 use crate::faults::predicate::LEADER;
+use crate::network::LinkSet;
 use crate::nodes::node::Node;
 use crate::randomness::random::Draw;
 use crate::support::id::NodeId;
 
 use crate::world::World;
-use crate::world::actions::shapes::{self, Pairs};
+use crate::world::actions::shapes;
 
 impl<N: Node> World<N> {
     /// Whether the action has a node to act on.
@@ -95,12 +96,12 @@ impl<N: Node> World<N> {
         }
     }
 
-    /// The directed pairs that a partition closes, in order; `None` if no node has one of the roles. Random shapes use
+    /// The directed pairs that a partition closes; `None` if no node has one of the roles. Random shapes use
     /// `draw`.
-    pub(in crate::world) fn cut_pairs(&self, cut: &Cut, draw: &mut Draw<'_>) -> Option<Pairs> {
+    pub(in crate::world) fn cut_pairs(&self, cut: &Cut, draw: &mut Draw<'_>) -> Option<LinkSet> {
         let count = self.divided_nodes();
         let resolve_all = |targets: &[Target]| self.resolve_list(targets);
-        let mut pairs = match cut {
+        Some(match cut {
             Cut::Isolate(target) => shapes::isolate(self.resolve(target)?, count),
             Cut::Bridge(target) => shapes::bridge(self.resolve(target)?, count, draw),
             Cut::Halves => shapes::halves(count, draw),
@@ -112,8 +113,6 @@ impl<N: Node> World<N> {
                 let groups: Option<Vec<_>> = groups.iter().map(|g| resolve_all(g)).collect();
                 shapes::groups(&groups?, count)
             }
-        };
-        pairs.sort_unstable();
-        Some(pairs)
+        })
     }
 }

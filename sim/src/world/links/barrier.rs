@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::faults::plan::MessageAddress;
+use crate::network::LinkSet;
 use crate::support::id::NodeId;
 
 /// What happens to a message that arrives at the end of a closed link.
@@ -20,8 +21,7 @@ struct Active {
     number: u64,
     item: Option<usize>,
     barrier: Barrier,
-    /// Sorted.
-    pairs: Vec<(NodeId, NodeId)>,
+    pairs: LinkSet,
     /// Whether it has ever stopped a message.
     was_effective: bool,
 }
@@ -33,49 +33,41 @@ pub(crate) struct Barriers {
     made: u64,
     /// For each link whose connection broke, the number of the last message that was lost with it.
     severed: BTreeMap<(NodeId, NodeId), u64>,
-    /// For each sender, one bit for each receiver to which its link is closed or severed. An empty row means that all links are
-    /// open.
-    closed: Vec<Vec<u64>>,
+    /// The links of all partitions, and those of all clogs.
+    cut: LinkSet,
+    clogged: LinkSet,
 }
 
 impl Barriers {
-    /// Whether a message from `from` can reach `to` now.
+    /// Whether every message from `from` can reach `to` now.
     #[inline]
     pub(crate) fn is_open(&self, from: NodeId, to: NodeId) -> bool {
-        match self.closed.get(from.index()) {
-            None => true,
-            Some(row) => {
-                let word = row.get(to.index() / 64).copied().unwrap_or(0);
-                word >> (to.index() % 64) & 1 == 0
-            }
-        }
+        let are_all_open = self.active.is_empty() && self.severed.is_empty();
+        are_all_open || !self.can_stop(from, to)
+    }
+
+    #[inline(never)]
+    fn can_stop(&self, from: NodeId, to: NodeId) -> bool {
+        self.between(from, to).is_some() || self.severed.contains_key(&(from, to))
     }
 
     /// What stops a message from `from` to `to` now. If there are both a clog and a partition, the message waits at the clog
     /// first.
     pub(crate) fn between(&self, from: NodeId, to: NodeId) -> Option<Barrier> {
-        if self.is_open(from, to) {
-            return None;
-        }
-        let has = |barrier| {
-            let mut matching = self.active.iter().filter(|active| active.barrier == barrier);
-            matching.any(|active| active.pairs.binary_search(&(from, to)).is_ok())
-        };
-        [Barrier::Clog, Barrier::Cut].into_iter().find(|barrier| has(*barrier))
+        [Barrier::Clog, Barrier::Cut]
+            .into_iter()
+            .find(|barrier| self.pairs(*barrier).contains((from, to)))
     }
 
     /// Closes `pairs` for `item`. Returns the number with which they can be [opened](Self::open).
-    pub(crate) fn close(
-        &mut self,
-        item: Option<usize>,
-        barrier: Barrier,
-        mut pairs: Vec<(NodeId, NodeId)>,
-    ) -> u64 {
-        pairs.sort_unstable();
+    pub(crate) fn close(&mut self, item: Option<usize>, barrier: Barrier, pairs: LinkSet) -> u64 {
         self.made += 1;
         let number = self.made;
+        match barrier {
+            Barrier::Cut => self.cut = self.cut.union(&pairs),
+            Barrier::Clog => self.clogged = self.clogged.union(&pairs),
+        }
         self.active.push(Active { number, item, barrier, pairs, was_effective: false });
-        self.refresh();
         number
     }
 
@@ -97,7 +89,7 @@ impl Barriers {
     pub(crate) fn note_stopped(&mut self, barrier: Barrier, from: NodeId, to: NodeId) -> u64 {
         let mut newly = 0;
         for active in self.active.iter_mut().filter(|active| active.barrier == barrier) {
-            if !active.was_effective && active.pairs.binary_search(&(from, to)).is_ok() {
+            if !active.was_effective && active.pairs.contains((from, to)) {
                 active.was_effective = true;
                 newly += 1;
             }
@@ -113,7 +105,6 @@ impl Barriers {
     /// The messages from `from` to `to` up to this number do not arrive any more.
     pub(crate) fn sever(&mut self, from: NodeId, to: NodeId, through: u64) {
         self.severed.insert((from, to), through);
-        mark(&mut self.closed, from, to);
     }
 
     /// Whether a message was lost with its connection.
@@ -122,34 +113,30 @@ impl Barriers {
         last.is_some_and(|last| message.number <= *last)
     }
 
-    /// All directed pairs that are closed in this way now, in order.
-    pub(crate) fn pairs(&self, barrier: Barrier) -> Vec<(NodeId, NodeId)> {
-        let matching = self.active.iter().filter(|active| active.barrier == barrier);
-        let mut pairs: Vec<_> = matching.flat_map(|active| active.pairs.iter().copied()).collect();
-        pairs.sort_unstable();
-        pairs.dedup();
-        pairs
+    /// All directed pairs that are closed in this way now.
+    pub(crate) const fn pairs(&self, barrier: Barrier) -> &LinkSet {
+        match barrier {
+            Barrier::Cut => &self.cut,
+            Barrier::Clog => &self.clogged,
+        }
     }
 
     fn refresh(&mut self) {
-        self.closed.clear();
-        let closed = self.active.iter().flat_map(|active| &active.pairs);
-        for (from, to) in closed.chain(self.severed.keys()) {
-            mark(&mut self.closed, *from, *to);
-        }
+        self.cut = union(&self.active, Barrier::Cut);
+        self.clogged = union(&self.active, Barrier::Clog);
     }
 }
 
-/// Sets the bit of a link.
-fn mark(closed: &mut Vec<Vec<u64>>, from: NodeId, to: NodeId) {
-    if closed.len() <= from.index() {
-        closed.resize(from.index() + 1, vec![]);
+/// The links that these faults close in this way. It halves the list, so that no link is copied once for each fault.
+fn union(faults: &[Active], barrier: Barrier) -> LinkSet {
+    match faults {
+        [only] if only.barrier == barrier => only.pairs.clone(),
+        [] | [_] => LinkSet::new(),
+        _ => {
+            let (first, second) = faults.split_at(faults.len() / 2);
+            union(first, barrier).union(&union(second, barrier))
+        }
     }
-    let row = &mut closed[from.index()];
-    if row.len() <= to.index() / 64 {
-        row.resize(to.index() / 64 + 1, 0);
-    }
-    row[to.index() / 64] |= 1 << (to.index() % 64);
 }
 
 #[cfg(test)]
@@ -163,8 +150,8 @@ mod tests {
     #[test]
     fn overlapping_cuts_heal_one_by_one() {
         let mut barriers = Barriers::default();
-        barriers.close(Some(0), Barrier::Cut, vec![(B, A), (A, B)]);
-        let second = barriers.close(Some(1), Barrier::Cut, vec![(A, B), (A, C)]);
+        barriers.close(Some(0), Barrier::Cut, LinkSet::from_iter([(B, A), (A, B)]));
+        let second = barriers.close(Some(1), Barrier::Cut, LinkSet::from_iter([(A, B), (A, C)]));
         assert!(!barriers.is_open(A, B) && !barriers.is_open(B, A) && barriers.is_open(C, A));
         assert!(barriers.heal(Some(0)));
         assert!(!barriers.is_open(A, B) && barriers.is_open(B, A) && !barriers.is_open(A, C));
@@ -178,14 +165,14 @@ mod tests {
     #[test]
     fn a_message_comes_to_the_clog_before_it_comes_to_the_cut() {
         let mut barriers = Barriers::default();
-        let clog = barriers.close(None, Barrier::Clog, vec![(A, B), (A, C)]);
-        barriers.close(Some(3), Barrier::Cut, vec![(A, B)]);
+        let clog = barriers.close(None, Barrier::Clog, LinkSet::from_iter([(A, B), (A, C)]));
+        barriers.close(Some(3), Barrier::Cut, LinkSet::from_iter([(A, B)]));
         assert_eq!(barriers.between(A, B), Some(Barrier::Clog));
         assert_eq!(barriers.note_stopped(Barrier::Clog, A, B), 1);
         barriers.open(clog);
         assert_eq!(barriers.between(A, B), Some(Barrier::Cut));
         assert_eq!(barriers.between(A, C), None);
-        assert_eq!(barriers.pairs(Barrier::Cut), [(A, B)]);
-        assert_eq!(barriers.pairs(Barrier::Clog), []);
+        assert_eq!(barriers.pairs(Barrier::Cut).to_vec(), [(A, B)]);
+        assert!(barriers.pairs(Barrier::Clog).is_empty());
     }
 }

@@ -29,7 +29,8 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
             0,
         );
         if !view.closed.is_empty() {
-            let cut = words::cut_words(&view.closed, model.session().header().nodes, theme);
+            let cut =
+                words::cut_words(&view.closed.to_vec(), model.session().header().nodes, theme);
             foot.insert(0, theme.line(Tone::Fault, format!("cut: {cut}")));
         }
     }

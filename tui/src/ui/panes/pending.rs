@@ -50,7 +50,7 @@ fn message(flight: &FlightView, view: &WorldView, theme: &Theme, width: usize) -
         .then(Tone::Message, format!("{:<7} ", theme.groups.with_names(&way)))
         .then(Tone::Plain, flight.kind.clone());
     // Links are checked on arrival. So a message on a cut link is lost unless the link is healed before.
-    if view.closed.binary_search(&(address.from, address.to)).is_ok() {
+    if view.closed.contains((address.from, address.to)) {
         line.add(Tone::Lost, format!(" {} cut", theme.signs.lost));
     }
     let beyond = flight.payload.strip_prefix(flight.kind.as_str()).unwrap_or(&flight.payload);

@@ -92,7 +92,7 @@ pub(crate) fn fault_words(row: &Row, nodes: u32, theme: &Theme) -> Option<String
     if pairs.is_empty() || row.title != *word {
         return Some(title);
     }
-    Some(format!("{title} {}", cut_words(pairs, nodes, theme)))
+    Some(format!("{title} {}", cut_words(&pairs.to_vec(), nodes, theme)))
 }
 
 /// `title` with the node's name before it, unless it is in it.

@@ -104,7 +104,7 @@ impl Model {
         let view = self.session().view();
         for flight in view.in_flight.iter().chain(&view.kept_back) {
             let address = flight.message;
-            let is_link_open = view.closed.binary_search(&(address.from, address.to)).is_err();
+            let is_link_open = !view.closed.contains((address.from, address.to));
             let is_receiver_up = view.nodes.get(address.to.index()).is_some_and(|node| node.is_up);
             if is_link_open && is_receiver_up {
                 let fate = if flight.arrives.is_some() { Fate::InFlight } else { Fate::Held };

@@ -160,7 +160,7 @@ impl Model {
         let first = (target.index() / half * half).min(rest.len() - half);
         let side: Vec<NodeId> = rest.drain(first..first + half).collect();
         let closed = &self.session().view().closed;
-        let is_closed = |from: NodeId, to: NodeId| closed.binary_search(&(from, to)).is_ok();
+        let is_closed = |from: NodeId, to: NodeId| closed.contains((from, to));
         let is_cut_off = |&one: &NodeId| {
             rest.iter().all(|&other| is_closed(one, other) && is_closed(other, one))
         };

@@ -13,7 +13,7 @@ use orrery_harness::session::{
     WorldView,
 };
 use orrery_sim::plan::{Behaviour, MessageAddress};
-use orrery_sim::step::Arrival;
+use orrery_sim::step::{Arrival, LinkSet};
 use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, WallTime};
 
 /// A session that contains every view.
@@ -235,6 +235,7 @@ impl Story {
         pairs: Vec<(NodeId, NodeId)>,
         story: &str,
     ) -> u64 {
+        let pairs = LinkSet::from_iter(pairs);
         let kind = RowKind::Fault { word, pairs: pairs.clone() };
         let told = story.to_owned();
         self.event(micros, node.map(n), kind, word, |story, row| {
@@ -243,7 +244,7 @@ impl Story {
             }
             match word {
                 "cut" => story.view.closed = pairs,
-                "heal" => story.view.closed.clear(),
+                "heal" => story.view.closed = LinkSet::new(),
                 _ => {}
             }
             let Some(id) = node.map(n) else { return };

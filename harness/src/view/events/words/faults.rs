@@ -2,6 +2,7 @@
 
 use orrery_sim::buggify::SiteChoice;
 use orrery_sim::plan::{Behaviour, DiskFault, LinkFault};
+use orrery_sim::step::LinkSet;
 use orrery_sim::text::quotient;
 use orrery_sim::{Duration, Law, NodeId, Probability};
 
@@ -341,20 +342,22 @@ fn several_sides(sides: &[Vec<NodeId>]) -> String {
 }
 
 /// `n1-n2` is both directions, and `n1>n2` one. `links` are in order.
-fn scattered(links: &[(NodeId, NodeId)]) -> String {
+fn scattered(links: &LinkSet) -> String {
+    let reversed = links.reversed();
+    let one_way = links.without(&reversed).len();
+    let count = one_way + (links.len() - one_way) / 2;
+    if count > NAMED as u64 {
+        return format!("{count} among {}", listed(&links.union(&reversed).senders()));
+    }
     let mut names = vec![];
-    for (from, to) in links {
-        if links.binary_search(&(*to, *from)).is_err() {
+    for (from, to) in links.iter() {
+        if !links.contains((to, from)) {
             names.push(format!("{from}>{to}"));
         } else if from < to {
             names.push(format!("{from}-{to}"));
         }
     }
-    if names.len() <= NAMED {
-        return joined(&names, "and");
-    }
-    let ends: Vec<NodeId> = links.iter().flat_map(|(from, to)| [*from, *to]).collect();
-    format!("{} among {}", names.len(), listed(&ends))
+    joined(&names, "and")
 }
 
 /// `the ring n1-n3-n2-n4-n1`, or `a ring of 20 nodes`.

@@ -41,8 +41,8 @@ pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer
     let height = area.height.min(area.width / 5 * 2);
     let area = Rect { y: area.y + (area.height - height) / 2, height, ..area };
     let count = view.nodes.len() as u32;
-    let sides =
-        words::groups(&view.closed, count).unwrap_or_else(|| vec![NodeId::all(count).collect()]);
+    let sides = words::groups(&view.closed.to_vec(), count)
+        .unwrap_or_else(|| vec![NodeId::all(count).collect()]);
     let figure = model.session().figure().annotated(view);
     let tiers = if sides.len() == 1 { draw_tiers(&figure, theme, area, buffer) } else { None };
     let Some(places) = tiers.or_else(|| largest(&figure, &sides, area.as_size())) else {
@@ -129,8 +129,7 @@ impl Picture<'_> {
         let path = self.places.path(from, to);
         let at = path[path.len().checked_sub(1)? * travelled(self.model, flight) / 1_000];
         let head = head(self.places.centre(from)?, self.places.centre(to)?, self.theme);
-        let is_blocked =
-            view.closed.binary_search(&(from, to)).is_ok() || !view.nodes[to.index()].is_up;
+        let is_blocked = view.closed.contains((from, to)) || !view.nodes[to.index()].is_up;
         let tone = if is_blocked { Tone::Lost } else { Tone::Message };
         Some(Flight { kind: &flight.kind, path, at, head, tone })
     }
@@ -171,9 +170,9 @@ impl Picture<'_> {
                 self.sign(Position::new(x, y as u16), Tone::Fault, signs.cut);
             }
         }
-        let closed = if self.places.walls.is_empty() { &view.closed[..] } else { &[] };
-        for (links, sign) in [(closed, signs.cut), (&view.clogged, signs.paused)] {
-            for &(from, to) in links {
+        let closed = if self.places.walls.is_empty() { view.closed.to_vec() } else { vec![] };
+        for (links, sign) in [(closed, signs.cut), (view.clogged.to_vec(), signs.paused)] {
+            for (from, to) in links {
                 let path = self.places.path(from, to);
                 for cell in &path {
                     if !self.taken.iter().any(|taken| taken.contains(*cell)) {

@@ -155,7 +155,7 @@ impl<'a> Strip<'a> {
         if let RowKind::Fault { word, pairs } = &row.kind
             && FaultWord::of(word).kind() == Some(ActionKind::Cut)
         {
-            self.draw_cut(pairs, Tone::Fault);
+            self.draw_cut(&pairs.to_vec(), Tone::Fault);
         }
         if let Some(node) = row.node.or(row_receiver(row)) {
             let (tone, sign) = self.sign_of(row);

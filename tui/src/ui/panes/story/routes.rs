@@ -6,7 +6,8 @@
 
 use orrery_harness::MarkKind;
 use orrery_harness::internal::Fate;
-use orrery_sim::{NodeId, SimTime};
+use orrery_sim::step::LinkSet;
+use orrery_sim::SimTime;
 
 use super::axis::{Axis, reaches_receiver, share};
 use super::canvas::{Dot, x_of_column, y_of_line};
@@ -31,7 +32,7 @@ pub(super) struct Router<'a> {
     rows: &'a Rows,
     now: SimTime,
     /// The directed links that are cut at the cursor.
-    cut_links: &'a [(NodeId, NodeId)],
+    cut_links: &'a LinkSet,
     /// The event that has last cut links. It is 0 if free play has forgotten that event.
     cut_event: u64,
     /// The column at which the walls begin.
@@ -89,7 +90,7 @@ impl<'a> Router<'a> {
 
     /// A wall can be open in one direction.
     fn is_link_cut(&self, arrow: &Arrow) -> bool {
-        self.cut_links.contains(&(arrow.sender(), arrow.receiver()))
+        self.cut_links.contains((arrow.sender(), arrow.receiver()))
     }
 
     /// How far a message that has not got through would be drawn if there were no partition.

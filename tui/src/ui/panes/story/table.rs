@@ -171,9 +171,7 @@ impl<'a> Table<'a> {
     /// A wall parts nodes that cannot talk to each other both ways. If messages pass it in one direction, its name says so.
     fn wall_name(&self) -> &'static str {
         let cut_links = &self.model.session().view().closed;
-        let is_one_way =
-            |(from, to): &(NodeId, NodeId)| cut_links.binary_search(&(*to, *from)).is_err();
-        if cut_links.iter().any(is_one_way) { "one-way cut" } else { WALL }
+        if *cut_links == cut_links.reversed() { WALL } else { "one-way cut" }
     }
 
     /// Draws a grid with `pitch` lines for each node, and its walls across the whole width.
