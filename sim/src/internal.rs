@@ -7,5 +7,6 @@ pub use crate::monitors::words::{
     counted, grouped, inflected, listed, listed_clients, number, of_count, of_mean, of_nodes,
     rough, seconds, span,
 };
+pub use crate::support::summary::Summary;
 pub use crate::support::value::difference::{Difference, differences};
 pub use crate::support::value::parts::{Container, Label, Part, Shape};

@@ -5,6 +5,7 @@
 //! - [`kv`]: the key-value store that the replicated logs drive.
 //! - [`kit`] and [`figure`]: invariants made of functions, statistics, labels and sketches.
 //! - `conformance`: rules that each single step of a node obeys.
+//! - `log`: a list that messages can carry whole, at no cost for its length.
 //! - [`quorum`]: the arithmetic of majorities.
 //! - `replicated`: what all replicated logs have in common, and their common invariants.
 
@@ -16,6 +17,7 @@ pub(crate) mod conformance;
 pub mod figure;
 pub mod kit;
 pub mod kv;
+pub(crate) mod log;
 pub(crate) mod neighbours;
 pub(crate) mod number;
 pub(crate) mod permutation;

@@ -13,10 +13,11 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use orrery_sim::{EventTime, Monitor, NodeId, Sequence, Step, Violation, WorldRef};
+use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 
 use crate::shared::assertion::requirements::{After, Check, PEER, assertions, ensure};
 use crate::shared::kv::{Command, Store};
+use crate::shared::log::Log;
 use crate::shared::replicated::{self, ExactlyOnce, Milestone, SameOrder, StateEqualsReplay};
 
 use super::numbers::{OpNumber, ViewNumber};
@@ -98,7 +99,7 @@ impl Monitor<Replica> for OnePrimary {
 /// The committed requests, as the primaries reported them.
 #[derive(Clone, Debug, Default, Serialize)]
 struct Committed {
-    log: Sequence<Command>,
+    log: Log<Command>,
     /// The latest view in which something was committed.
     view: ViewNumber,
 }
@@ -114,7 +115,8 @@ impl Committed {
     }
 
     /// The committed request at one of `places` that `replica` lacks, if there is one.
-    fn lacks(&self, replica: &Replica, mut places: Range<usize>) -> Option<String> {
+    fn lacks(&self, replica: &Replica, places: Range<usize>) -> Option<String> {
+        let mut places = places.start.max(self.log.common_len(replica.log()))..places.end;
         let place = places.find(|place| replica.log().get(*place) != self.log.get(*place))?;
         let op = OpNumber(place as u64 + 1);
         let committed = self.log.get(place).map_or_else(|| "nothing".into(), Command::words);
@@ -252,10 +254,16 @@ fn peers(after: &After<'_, Replica>) -> Check {
         "works in {view}, and would report {}",
         own.last_normal
     );
-    let is_concerned =
-        |it: &Replica| (own.id == primary.id || own.id == it.id) && it.id != primary.id;
-    for (id, backup) in after.world.up().filter(|(_, it)| is_concerned(it) && it.is_normal_in(view))
-    {
+    // An acknowledgement changes only what the primary knows of its sender.
+    let backups = match after.sender_of("PrepareOk") {
+        _ if own.id != primary.id => own.id.0..=own.id.0,
+        Some(sender) => sender.0..=sender.0,
+        None => 1..=own.replicas,
+    };
+    for id in backups.map(NodeId).filter(|id| *id != primary.id) {
+        let Some(backup) = after.world.node(id).filter(|it| it.is_normal_in(view)) else {
+            continue;
+        };
         let (last, counted) =
             (backup.op_number(), primary.prepared.get(&id).copied().unwrap_or_default());
         ensure!(

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{NodeId, Sequence};
+use orrery_sim::NodeId;
 
 use crate::shared::kv::Command;
+use crate::shared::log::Log;
 
 use super::numbers::{OpNumber, ViewNumber};
 
@@ -46,7 +47,7 @@ pub enum Message {
         /// The view.
         view_number: ViewNumber,
         /// Its log.
-        log: Sequence<Command>,
+        log: Log<Command>,
         /// How far it is committed.
         commit_number: OpNumber,
     },
@@ -87,7 +88,7 @@ pub struct DoViewChange {
     /// The new view.
     pub view_number: ViewNumber,
     /// The sender's log.
-    pub log: Sequence<Command>,
+    pub log: Log<Command>,
     /// The latest view in which its status was normal: v' of the paper.
     pub last_normal: ViewNumber,
     /// How far it knows its log to be committed.
@@ -104,7 +105,7 @@ pub struct RecoveryResponse {
     /// The nonce of the request.
     pub nonce: u32,
     /// The log and the commit-number. Only the primary of that view sends them.
-    pub state: Option<(Sequence<Command>, OpNumber)>,
+    pub state: Option<(Log<Command>, OpNumber)>,
     /// The restart counts that the sender knows. Not in the paper.
     pub crash_vector: CrashVector,
 }

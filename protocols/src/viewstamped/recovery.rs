@@ -1,6 +1,8 @@
 //! Recovery (§4.3). A crash loses everything, because there is no disk.
 
-use orrery_sim::{Context, NodeId, Sequence, bug};
+use orrery_sim::{Context, NodeId, bug};
+
+use crate::shared::log::Log;
 
 use super::bugs::RECOVERS_WITHOUT_PRIMARY;
 use super::crash_vector::{consistent, merge};
@@ -70,7 +72,7 @@ impl Replica {
         let of_primary =
             answers().find(|answer| answer.view_number == view && answer.state.is_some());
         let mut state = of_primary.and_then(|answer| answer.state.clone());
-        bug!(ctx, RECOVERS_WITHOUT_PRIMARY, state.get_or_insert((Sequence::new(), OpNumber(0))));
+        bug!(ctx, RECOVERS_WITHOUT_PRIMARY, state.get_or_insert((Log::new(), OpNumber(0))));
         let Some((log, commit_number)) = state else {
             return ctx.probe("no-primary-to-recover-from");
         };

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start, protocol};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start, protocol};
 
 use crate::shared::kv::{Command, Operation, Output, Store};
+use crate::shared::log::Log;
 use crate::shared::quorum::majority;
 
 use super::message::{CrashVector, DoViewChange, Message, RecoveryResponse};
@@ -112,7 +113,7 @@ pub struct Replica {
     /// Its status.
     pub(super) status: Status,
     /// The requests, `o1` first.
-    pub(super) log: Sequence<Command>,
+    pub(super) log: Log<Command>,
     /// The last request that it knows to be committed. It has executed them all.
     pub(super) commit_number: OpNumber,
     /// The state that results from the committed requests, and the responses to clients.
@@ -224,7 +225,7 @@ impl Replica {
             replicas,
             view_number: ViewNumber(0),
             status: Status::Normal,
-            log: Sequence::new(),
+            log: Log::new(),
             commit_number: OpNumber(0),
             state_machine: Store::default(),
             last_normal: ViewNumber(0),
@@ -312,7 +313,7 @@ impl Replica {
     }
 
     /// Its log.
-    pub const fn log(&self) -> &Sequence<Command> {
+    pub(crate) const fn log(&self) -> &Log<Command> {
         &self.log
     }
 

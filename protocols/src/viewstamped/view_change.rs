@@ -1,8 +1,9 @@
 //! View changes (§4.2).
 
-use orrery_sim::{Context, NodeId, Sequence};
+use orrery_sim::{Context, NodeId};
 
 use crate::shared::kv::Command;
+use crate::shared::log::Log;
 
 use super::crash_vector::{consistent, merge};
 use super::message::{CrashVector, DoViewChange, Message};
@@ -115,7 +116,7 @@ impl Replica {
     pub(super) fn on_start_view(
         &mut self,
         view_number: ViewNumber,
-        log: Sequence<Command>,
+        log: Log<Command>,
         commit_number: OpNumber,
         ctx: &mut Context<'_, Vr>,
     ) {

@@ -16,7 +16,7 @@ pub struct Digest {
     is_recorded: bool,
 }
 
-/// Data that the call logs of real clusters do not cover.
+/// Data that the call logs of real clusters do not cover, or for which a summary stands.
 ///
 /// The digests of states and messages include it, so the explorer sees it. The digest of a run, the
 /// fingerprints in call logs and the size of a message leave it out, so those files stay valid.

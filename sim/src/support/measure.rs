@@ -63,6 +63,9 @@ impl Serialize for Padding {
     }
 }
 
+/// The name of a newtype that digests include, and sizes leave out.
+pub(crate) const UNMEASURED: &str = "orrery::Unmeasured";
+
 const UNNAMED: Kind = Kind { index: 0, name: "value" };
 
 /// The error type of serializers that cannot fail themselves.
@@ -248,7 +251,7 @@ impl Serializer for Counter<'_> {
         name: &'static str,
         inner: &T,
     ) -> Result<(), Refused> {
-        if name == UNRECORDED { Ok(()) } else { inner.serialize(self) }
+        if name == UNRECORDED || name == UNMEASURED { Ok(()) } else { inner.serialize(self) }
     }
     #[inline]
     fn serialize_newtype_variant<T: Serialize + ?Sized>(

@@ -10,6 +10,7 @@ pub(crate) mod reuse;
 pub mod sequence;
 #[doc(hidden)]
 pub mod suggest;
+pub(crate) mod summary;
 #[doc(hidden)]
 pub mod text;
 pub(crate) mod value;

@@ -9,8 +9,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, bug};
 
-use super::log::Log;
-use super::messages::{Command, HotStuffMessage, Message, Note, Phase, Qc};
+use super::messages::{Command, HotStuffMessage, Log, Message, Note, Phase, Qc};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{VOTES_AGAINST_LOCK, VOTES_TWICE_IN_PHASE};
 
@@ -90,9 +89,12 @@ impl HotStuff {
             && let Some(high_qc) = current.new_views.values().max_by_key(|qc| qc.view)
         {
             current.has_proposed = true;
+            // No pending request is in the part of the branch that this replica has executed.
+            let unexecuted =
+                high_qc.branch.elements_from(high_qc.branch.common_len(&turn.service.log));
             let mut requests = turn.service.pending.iter().map(|(command, _)| *command);
             let command =
-                requests.find(|command| !high_qc.branch.contains(command)).unwrap_or(Command::Null);
+                requests.find(|command| !unexecuted.contains(&command)).unwrap_or(Command::Null);
             turn.note(Note::Proposed { view, sequence: high_qc.branch.len() + 1, command });
             turn.propose(view, command, high_qc);
         }

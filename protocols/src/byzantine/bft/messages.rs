@@ -8,7 +8,7 @@ use strum::VariantNames;
 
 use orrery_sim::{NodeId, OperationId};
 
-use super::log::Log;
+pub(super) type Log = crate::shared::log::Log<Command>;
 
 /// An entry of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -133,7 +133,7 @@ impl Display for PbftMessage {
 
 impl Display for HotStuffMessage {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let tip = |branch: &[Command]| branch.last().copied().unwrap_or(Command::Null);
+        let tip = |branch: &Log| branch.last().copied().unwrap_or(Command::Null);
         f.write_str(self.into())?;
         match self {
             Self::NewView { view, justify } => write!(f, " v{view}, QC of v{}", justify.view),

@@ -9,7 +9,6 @@
 mod cost;
 mod hotstuff;
 mod invariants;
-mod log;
 mod messages;
 mod pbft;
 mod replica;

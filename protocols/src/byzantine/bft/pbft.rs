@@ -7,8 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, bug};
 
-use super::log::Log;
-use super::messages::{Command, Message, Note, PbftMessage, Proof};
+use super::messages::{Command, Log, Message, Note, PbftMessage, Proof};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{CHECKPOINT_WITHOUT_QUORUM, IGNORES_DIGEST, ONE_COMMIT_SHORT};
 

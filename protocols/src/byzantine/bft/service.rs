@@ -7,8 +7,7 @@ use serde::Serialize;
 use orrery_sim::{Context, NodeId, bug};
 
 use super::cost::Attempt;
-use super::log::Log;
-use super::messages::{ClientMessage, Command, Message, Note, Timeout};
+use super::messages::{ClientMessage, Command, Log, Message, Note, Timeout};
 use super::{Bft, Config};
 use crate::byzantine::bugs::BELIEVES_FIRST_REPLY;
 
@@ -19,6 +18,9 @@ const MAX_DOUBLINGS: u32 = 10;
 pub(super) struct Service {
     /// The executed commands. Only the first occurrence of a request takes effect.
     pub log: Log,
+    /// The sequence number of each command's first occurrence in the log.
+    #[serde(skip)]
+    sequences: BTreeMap<Command, usize>,
     /// The requests that wait for execution, oldest first, each with its client's node.
     pub pending: Vec<(Command, NodeId)>,
     /// The client's side: the replies to each open request.
@@ -68,12 +70,10 @@ impl Turn<'_, '_> {
 
     pub(super) fn receive(&mut self, from: NodeId, message: ClientMessage) {
         match message {
-            ClientMessage::Request { command } => {
-                match self.service.log.iter().position(|entry| *entry == command) {
-                    Some(index) => self.reply(from, command, index + 1),
-                    None => self.service.pending.push((command, from)),
-                }
-            }
+            ClientMessage::Request { command } => match self.service.sequences.get(&command) {
+                Some(&sequence) => self.reply(from, command, sequence),
+                None => self.service.pending.push((command, from)),
+            },
             ClientMessage::Reply { command, sequence } => self.count_reply(from, command, sequence),
         }
     }
@@ -103,6 +103,7 @@ impl Turn<'_, '_> {
     pub(super) fn execute(&mut self, command: Command) {
         self.service.log.push(command);
         let sequence = self.service.log.len();
+        self.service.sequences.entry(command).or_insert(sequence);
         self.note(Note::Executed { sequence, command });
         while let Some(index) = self.service.pending.iter().position(|entry| entry.0 == command) {
             let (_, client) = self.service.pending.remove(index);
@@ -113,15 +114,15 @@ impl Turn<'_, '_> {
 
     /// Executes what the log lacks of a certified one. The two conflict only if agreement is violated.
     pub(super) fn catch_up(&mut self, certified: &Log) {
-        let log = &mut self.service.log;
-        if log.extends(certified) {
+        let common = self.service.log.common_len(certified);
+        if common == certified.len() {
             return;
         }
-        if !certified.extends(log) {
-            let common = log.iter().zip(certified.iter()).take_while(|(a, b)| a == b);
-            *log = common.map(|(command, _)| *command).collect();
+        if common < self.service.log.len() {
+            self.service.log.truncate(common);
+            self.service.sequences.retain(|_, sequence| *sequence <= common);
         }
-        for command in &certified[log.len()..] {
+        for command in certified.elements_from(common) {
             self.execute(*command);
         }
     }

@@ -63,7 +63,7 @@ fn falsify(message: &mut Message) {
             | PbftMessage::Commit { sequence, command, .. },
         ) => *command = Command::Decoy(*sequence),
         Message::Pbft(PbftMessage::Checkpoint { state }) => {
-            *state = state.iter().map(|_| Command::Null).collect();
+            *state = std::iter::repeat_n(Command::Null, state.len()).collect();
         }
         _ => {}
     }

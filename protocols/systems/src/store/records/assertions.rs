@@ -71,7 +71,7 @@ fn journal(turn: &Turn<'_, Server>) -> Option<String> {
     let mut kept = BTreeMap::<_, std::collections::BTreeSet<_>>::new();
     for record in turn.disk(turn.id).rev() {
         match record {
-            Record::Keep(key, entries) => kept.entry(key).or_default().extend(entries),
+            Record::Keep(key, entries) => kept.entry(key).or_default().extend(entries.iter()),
             Record::Drop(key) => _ = kept.remove(key),
         }
     }

@@ -117,14 +117,18 @@ fn read_as_written(
     let Some(id) = step.handled_by else { return vec![] };
     for note in &step.notes {
         if let Note::Accepted { key, value } = note {
-            written.entry(key.clone()).or_default().insert(value.clone());
+            written.entry(key.clone()).or_default().insert(value);
         }
     }
-    let nothing = Entries::new();
+    let nothing = Entries::default();
     let mut facts = vec![];
     for note in &step.notes {
         let Note::Read { key, entries } = note else { continue };
-        for entry in entries.difference(written.get(key).unwrap_or(&nothing)) {
+        let written = written.get(key).unwrap_or(&nothing);
+        if entries.is_subset(written) {
+            continue;
+        }
+        for entry in entries.difference(written) {
             let when = step.when();
             facts.push((id, format!("reads `{entry}`, which nobody put in {key}, at {when}")));
         }

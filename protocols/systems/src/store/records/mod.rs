@@ -14,6 +14,7 @@ mod invariants;
 mod read;
 mod repair;
 mod server;
+mod set;
 mod wire;
 
 use std::collections::BTreeMap;
@@ -195,7 +196,7 @@ impl Registration for Records {
         for entry in notes {
             match &entry.note {
                 Note::Acknowledged { key, value } => {
-                    records.entry(key).or_default().insert(value.clone());
+                    records.entry(key).or_default().insert(value);
                 }
                 Note::Kept { key, purpose } => {
                     kept.push((*purpose, parameters.is_home(entry.node, key), entry.time));

@@ -25,7 +25,7 @@ impl Server {
         &mut self,
         from: NodeId,
         id: OperationId,
-        found: Entries,
+        found: &Entries,
         ctx: &mut Ctx<'_>,
     ) {
         let mut index = self.reads.iter().position(|read| read.id == id);
@@ -36,7 +36,7 @@ impl Server {
         });
         let Some(index) = index else { return };
         let mut read = self.reads.remove(index);
-        read.answers.entry(from).or_default().extend(found);
+        read.answers.entry(from).or_default().merge(found);
         self.advance(read, false, ctx);
     }
 
@@ -71,7 +71,10 @@ impl Server {
             return self.reads.push(read);
         }
         let Read { id, key, answers, .. } = read;
-        let entries: Entries = answers.values().flatten().cloned().collect();
+        let mut entries = Entries::default();
+        for answer in answers.values() {
+            entries.merge(answer);
+        }
         let first = &self.parameters.preference(&key)[..self.parameters.copies as usize];
         if entries.is_empty() && !first.iter().any(|owner| answers.contains_key(owner)) {
             return ctx.fail(id);

@@ -116,14 +116,14 @@ impl Node for Server {
             }
             Message::Stored { key, checksums, echo } => {
                 self.on_stored(from, &key, &checksums, echo, ctx);
-                self.peers[from.index()].stored.entry(key).or_default().extend(checksums);
+                self.peers[from.index()].stored.entry(key).or_default().merge(&checksums);
             }
             Message::Fetch { id, key } => {
                 let entries = self.data.get(&key).cloned().unwrap_or_default();
                 ctx.send(from, Message::Fetched { id, entries });
                 ctx.note(Note::Served { key });
             }
-            Message::Fetched { id, entries } => self.on_fetched(from, id, entries, ctx),
+            Message::Fetched { id, entries } => self.on_fetched(from, id, &entries, ctx),
         }
     }
 
@@ -259,8 +259,8 @@ impl Server {
     fn apply(&mut self, record: Record) {
         match record {
             Record::Keep(key, entries) => {
-                self.inventory.entry(key.clone()).or_default().extend(checksums(&entries));
-                self.data.entry(key.clone()).or_default().extend(entries);
+                self.inventory.entry(key.clone()).or_default().merge(&checksums(&entries));
+                self.data.entry(key.clone()).or_default().merge(&entries);
                 self.records.insert(key, self.beats)
             }
             Record::Drop(key) => {
@@ -297,7 +297,8 @@ impl Server {
             .filter(|(server, _)| self.is_up(*server))
             .take(self.parameters.copies as usize);
         for (server, purpose) in targets.filter(|(server, _)| !pending.answered.contains(server)) {
-            let (key, entries) = (pending.key.clone(), [pending.value.clone()].into());
+            let key = pending.key.clone();
+            let entries = Entries::from_iter([pending.value.clone()]);
             ctx.send(server, Message::Copy { key, entries, purpose, sent: self.now() });
         }
     }

@@ -1,6 +1,6 @@
 //! The messages, records, notes and operations of the record store, with labels.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
@@ -10,12 +10,14 @@ use strum::VariantNames;
 use orrery_protocols::shared::figure::{Facts, few};
 use orrery_sim::{NodeId, OperationId};
 
+use super::set::Set;
+
 /// The content of a record. Entries are added, and never changed.
-pub(super) type Entries = BTreeSet<String>;
+pub(super) type Entries = Set<String>;
 
 /// The checksums of the entries of each record.
 pub(super) type Inventory = BTreeMap<String, Sums>;
-pub(super) type Sums = BTreeSet<u64>;
+pub(super) type Sums = Set<u64>;
 
 /// Why a node gets a copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
@@ -98,9 +100,9 @@ impl Facts for Message {
         match self {
             Self::Heartbeat { keys, .. } => format!("{} keys", keys.len()),
             Self::Copy { key, entries, purpose, .. } => {
-                format!("{key}, {purpose}: {}", few(entries))
+                format!("{key}, {purpose}: {}", few(entries.iter()))
             }
-            Self::Fetched { entries, .. } => few(entries),
+            Self::Fetched { entries, .. } => few(entries.iter()),
             Self::Stored { key, .. } | Self::Fetch { key, .. } => key.clone(),
         }
     }
@@ -121,7 +123,7 @@ impl Facts for Note {
             Self::Accepted { key, value } | Self::Acknowledged { key, value } => {
                 format!("{key}: {value}")
             }
-            Self::Read { key, entries } => format!("{key}: {}", few(entries)),
+            Self::Read { key, entries } => format!("{key}: {}", few(entries.iter())),
             Self::Served { key } | Self::Dropped { key, .. } => key.clone(),
             Self::Kept { key, purpose } => format!("{key}, {purpose}"),
             Self::Dead { peer } => peer.to_string(),
