@@ -70,6 +70,12 @@ pub(super) fn distance(one: NodeId, other: NodeId, world: World<'_>) -> Option<(
     Some(((a.0 - b.0).abs(), is_promised.then_some(a.1 + b.1)))
 }
 
+/// The nodes with which the algorithm compares a clock: only the server, if there is one.
+pub(super) fn partners(world: World<'_>) -> impl Iterator<Item = NodeId> {
+    let has_server = world.config(FIRST).algorithm.has_server();
+    NodeId::all(if has_server { FIRST.0 } else { world.node_count() })
+}
+
 /// The time since a node began the measurement that it relies on.
 fn age(id: NodeId, host: &Host, world: World<'_>) -> i64 {
     if host.adjusted == 0 {
@@ -90,11 +96,11 @@ fn has_clock_stepped(nodes: &[NodeId], age: i64, world: World<'_>) -> bool {
 }
 
 fn claims_bound(node: NodeId, world: World<'_>) -> bool {
-    world.up().any(|(other, _)| matches!(distance(node, other, world), Some((_, Some(_)))))
+    partners(world).any(|other| matches!(distance(node, other, world), Some((_, Some(_)))))
 }
 
 fn error_bound(node: NodeId, world: World<'_>) -> Facts {
-    for (other, _) in world.up() {
+    for other in partners(world) {
         if let Some((error, Some(bound))) = distance(node, other, world)
             && error > bound + ROUNDING
         {

@@ -164,7 +164,8 @@ impl Registration for ClockSync {
 
     fn measure(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Measurements {
         let distances = world.up().flat_map(|(one, _)| {
-            world.up().filter_map(move |(other, _)| invariants::distance(one, other, world))
+            invariants::partners(world)
+                .filter_map(move |other| invariants::distance(one, other, world))
         });
         let larger = |a: Option<i64>, b: Option<i64>| Some(a?.max(b?));
         let (error, bound) = distances.reduce(|a, b| (a.0.max(b.0), larger(a.1, b.1))).unzip();

@@ -149,10 +149,14 @@ fn text(updates: &Updates<'_>) -> String {
             | Update::Write { .. } => {}
         }
     }
-    let mut line: Vec<ElementId> = vec![];
+    // The text is a linked list, in which `None` stands before the first letter.
+    let mut next: BTreeMap<Option<ElementId>, Option<ElementId>> = BTreeMap::new();
     for (id, (after, _)) in &inserts {
-        let place = after.and_then(|after| line.iter().position(|other| *other == after));
-        line.insert(place.map_or(0, |place| place + 1), *id);
+        let before = after.filter(|after| next.contains_key(&Some(*after)));
+        let behind = next.insert(before, Some(*id)).flatten();
+        next.insert(Some(*id), behind);
     }
-    line.iter().filter(|id| !deleted.contains(*id)).map(|id| inserts[id].1).collect()
+    let first = next.get(&None).copied().flatten();
+    let line = std::iter::successors(first, |id| next[&Some(*id)]);
+    line.filter(|id| !deleted.contains(id)).map(|id| inserts[&id].1).collect()
 }

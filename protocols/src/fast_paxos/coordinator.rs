@@ -187,9 +187,9 @@ impl Process {
     pub(super) fn recover_from_collision(
         &mut self,
         round: Round,
-        votes: &BTreeMap<NodeId, String>,
         ctx: &mut Context<'_, FastPaxos>,
     ) {
+        let votes = &self.learner.votes[&round];
         let is_mine = self.coordinator.crnd == Some(round) && round.is_fast();
         let sizes = self.settings.sizes;
         if !is_mine || !self.settings.recovery || votes.len() < sizes.classic() {
@@ -204,10 +204,10 @@ impl Process {
         let seen = votes.iter().map(|(id, value)| (*id, value.clone())).collect();
         ctx.note(Note::Collided { round, votes: seen });
         let next = round.next_classic();
-        self.goes_to(next, ctx);
         let report = |value: &String| Some(Vote { round, value: value.clone() });
         let reports: Vec<(NodeId, Option<Vote>)> =
             votes.iter().map(|(id, value)| (*id, report(value))).collect();
+        self.goes_to(next, ctx);
         let value = match pick(&reports, sizes, ctx) {
             Pick::Bound(value) => Some(value),
             Pick::Free(seen) => seen,

@@ -36,11 +36,11 @@ impl Process {
         if votes.insert(from, vote.value.clone()).is_some() {
             return ctx.probe("second-vote-message");
         }
-        if quorum <= votes.values().filter(|value| **value == vote.value).count() {
+        let equal_votes = votes.values().filter(|value| **value == vote.value);
+        if votes.len() >= quorum && equal_votes.count() >= quorum {
             return self.learn(vote, ctx);
         }
-        let votes = votes.clone();
-        self.recover_from_collision(vote.round, &votes, ctx);
+        self.recover_from_collision(vote.round, ctx);
     }
 
     fn learn(&mut self, vote: Vote, ctx: &mut Context<'_, FastPaxos>) {

@@ -198,15 +198,18 @@ impl Server {
             Command::NoOp if self.is_proposer() => self.resend(ctx),
             Command::NoOp => {}
             Command::Prepare { attempt, steps } => {
-                let answer = match self.tablet.prepare(attempt, &steps, ctx) {
-                    Ok((timestamp, results)) => {
+                let prepared = self.tablet.prepare(attempt, &steps, ctx);
+                if !self.is_proposer() {
+                    return;
+                }
+                let answer = match prepared {
+                    Ok(timestamp) => {
+                        let results = self.tablet.evaluate(&steps, None);
                         Message::Prepared(Answer { attempt, timestamp, results })
                     }
                     Err(reason) => Message::Refused { attempt, reason },
                 };
-                if self.is_proposer() {
-                    ctx.send(attempt.coordinator, answer);
-                }
+                ctx.send(attempt.coordinator, answer);
             }
             Command::Decide(decision) => {
                 let id = decision.attempt.id;

@@ -85,9 +85,9 @@ impl Tablet {
         attempt: Attempt,
         steps: &[Step],
         ctx: &Ctx<'_>,
-    ) -> Result<(WallTime, Vec<Step>), Refusal> {
+    ) -> Result<WallTime, Refusal> {
         if let Some(known) = self.prepared.iter().find(|known| known.attempt == attempt) {
-            return Ok((known.timestamp, self.evaluate(steps, None)));
+            return Ok(known.timestamp);
         }
         if self.committed.contains(&attempt.id) {
             return Err(Refusal::Late);
@@ -103,7 +103,7 @@ impl Tablet {
         }
         let timestamp = WallTime::from_nanos(self.floor.as_nanos().saturating_add(1));
         self.prepared.push(Prepared { attempt, timestamp, steps: steps.to_vec() });
-        Ok((timestamp, self.evaluate(steps, None)))
+        Ok(timestamp)
     }
 
     /// Releases the locks of a transaction. With a timestamp, its appends take effect.
@@ -168,7 +168,7 @@ impl Tablet {
     }
 
     /// The steps with the results of their reads, up to a timestamp if one is given. A read sees earlier steps.
-    fn evaluate(&self, steps: &[Step], up_to: Option<WallTime>) -> Vec<Step> {
+    pub(super) fn evaluate(&self, steps: &[Step], up_to: Option<WallTime>) -> Vec<Step> {
         let result = |(place, step): (usize, &Step)| {
             let Step::Read(_, key, _) = step else { return step.clone() };
             let stored = (self.shards[self.shard_of(key) - 1].versions.iter())
