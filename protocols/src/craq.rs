@@ -267,7 +267,7 @@ impl Registration for Craq {
         chain::set_up(parameters, nodes, true)
     }
 
-    /// A pair of nodes takes about 54 bytes.
+    /// After each change of the chain, each server gets a list of all others.
     fn node_limit(_parameters: &Parameters) -> NodeLimit {
         NodeLimit::Always(20_000)
     }

@@ -1,5 +1,7 @@
 //! Configurations: which servers form the chain, and in which order.
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 use orrery_sim::NodeId;
@@ -29,7 +31,7 @@ pub struct Configuration {
     /// The number of this configuration.
     pub number: Epoch,
     /// The servers from head to tail. Never empty. A single server is both.
-    pub chain: Vec<Member>,
+    pub chain: Arc<[Member]>,
     /// The server that will become the next tail, if there is one.
     pub joining: Option<Member>,
 }

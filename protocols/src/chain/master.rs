@@ -121,7 +121,7 @@ impl Master {
         self.alive.remove(&server);
         let Configuration { chain, joining, .. } = self.configuration.clone();
         if joining.is_some_and(|joining| joining.server == server) {
-            return self.reconfigure(chain, None, ctx);
+            return self.reconfigure(chain.to_vec(), None, ctx);
         }
         if !self.configuration.contains(server) || chain.len() == 1 {
             return;
@@ -129,7 +129,7 @@ impl Master {
         ctx.note(Note::Failed { server, role: self.role_of(server) });
         // If the tail fails, the joining server starts again.
         let joining = joining.filter(|_| self.configuration.tail() != server);
-        let rest = chain.into_iter().filter(|member| member.server != server).collect();
+        let rest = chain.iter().copied().filter(|member| member.server != server).collect();
         self.reconfigure(rest, joining, ctx);
         self.extend(ctx);
     }
@@ -156,15 +156,14 @@ impl Master {
         };
         self.received.remove(&server);
         let joining = Member { server, link: known.number.next() };
-        self.reconfigure(known.chain.clone(), Some(joining), ctx);
+        self.reconfigure(known.chain.to_vec(), Some(joining), ctx);
     }
 
     /// The joining server has all updates that the tail has answered, and becomes the new tail.
     fn handed_over(&mut self, from: NodeId, ctx: &mut Context<'_, Chain>) {
-        let Configuration { mut chain, joining, .. } = self.configuration.clone();
+        let Configuration { chain, joining, .. } = self.configuration.clone();
         let Some(joining) = joining.filter(|_| self.configuration.tail() == from) else { return };
-        chain.push(joining);
-        self.reconfigure(chain, None, ctx);
+        self.reconfigure([&chain[..], &[joining]].concat(), None, ctx);
         if !self.alive.contains(&from) {
             // The old tail may have fallen silent while it was the last server, which is never removed.
             self.silence(from, ctx);
@@ -191,7 +190,7 @@ impl Master {
             before = Some(member.server);
         }
         self.unlinked.retain(|server| chain.iter().skip(1).any(|member| member.server == *server));
-        self.configuration = Configuration { number, chain, joining };
+        self.configuration = Configuration { number, chain: chain.into(), joining };
         ctx.append(Record::Configured(self.configuration.clone()));
         ctx.sync();
         let chain = self.configuration.servers().collect();

@@ -92,6 +92,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::{Duration, NodeId, OperationId, protocol};
 
 use crate::shared::bank::{Operation, Output, Posting, TxId};
+use crate::shared::node_list::NodeList;
 
 use coordinator::Coordinator;
 use form::{Form, Heuristic, TerminationRule};
@@ -142,11 +143,11 @@ pub struct Settings {
     /// The commit protocol.
     pub protocol: Form,
     /// The nodes that coordinate the clients' transactions.
-    pub coordinators: Vec<NodeId>,
+    pub coordinators: NodeList,
     /// The nodes that have accounts.
-    pub participants: Vec<NodeId>,
+    pub participants: NodeList,
     /// Paxos Commit: the acceptors.
-    pub acceptors: Vec<NodeId>,
+    pub acceptors: NodeList,
     /// The number of accounts.
     pub accounts: u32,
     /// The initial balance of each account.

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{DurationRange, NodeId, OperationId, Start, bug};
 
-use crate::shared::bank::{Bank, Posting, TxId, home};
+use crate::shared::bank::{Bank, Posting, TxId, accounts_at};
 
 use super::bugs::{
     ABORTS_WHILE_COMMITTABLE, ABORTS_WHILE_UNCERTAIN, CHECKPOINT_OMITS_IN_DOUBT,
@@ -94,8 +94,7 @@ impl Participant {
     /// again.
     pub(super) fn recover(start: &Start<'_, Commit>, ctx: &mut Ctx<'_, '_>) -> Self {
         let settings = ctx.settings;
-        let hosted = (0..settings.accounts)
-            .filter(|account| home(*account, &settings.participants) == start.id);
+        let hosted = accounts_at(start.id, settings.accounts, &settings.participants);
         let mut participant = Self {
             bank: Bank::new(hosted, settings.balance),
             restarts: NonZeroU32::new(start.incarnation),

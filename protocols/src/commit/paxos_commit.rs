@@ -133,7 +133,7 @@ impl Settings {
     }
 
     /// A majority of the acceptors: F + 1 of 2F + 1.
-    pub(super) const fn quorum(&self) -> usize {
+    pub(super) fn quorum(&self) -> usize {
         self.acceptors.len() / 2 + 1
     }
 

@@ -9,9 +9,7 @@ use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{
-    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
-};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
@@ -252,11 +250,6 @@ impl Registration for Commit {
         Ok(vec![settings; nodes as usize])
     }
 
-    /// A pair of nodes takes up to 18 bytes.
-    fn node_limit(_parameters: &Parameters) -> NodeLimit {
-        NodeLimit::Always(30_000)
-    }
-
     /// In plain two-phase commit, participants talk only to their coordinator.
     fn needed_topology(parameters: &Parameters) -> Option<Topology> {
         let is_centralised = matches!(
@@ -295,7 +288,9 @@ impl Registration for Commit {
     }
 
     fn entries(parameters: &Parameters, nodes: u32) -> Vec<NodeId> {
-        parameters.settings(nodes).map_or_else(|_| vec![], |settings| settings.coordinators)
+        parameters
+            .settings(nodes)
+            .map_or_else(|_| vec![], |settings| settings.coordinators.to_vec())
     }
 
     /// All faults except Byzantine nodes and disks that lose data which they reported as durable. Three-phase commit

@@ -13,6 +13,7 @@ use serde::Serialize;
 use orrery_sim::{ClientId, NodeId, OperationId};
 
 use super::numbers::Slot;
+use crate::shared::node_list::NodeList;
 
 /// The configurations that are known, in the order of the slots from which on they govern.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,12 +29,13 @@ pub(crate) struct Configuration {
     /// The first slot that it governs.
     pub from: Slot,
     /// The acceptors.
-    pub members: Vec<NodeId>,
+    pub members: NodeList,
 }
 
 impl Configurations {
     /// The first configuration.
-    pub fn new(members: Vec<NodeId>) -> Self {
+    pub fn new(members: impl Into<NodeList>) -> Self {
+        let members = members.into();
         Self { all: vec![Configuration { from: Slot::FIRST, members }], sessions: BTreeMap::new() }
     }
 
@@ -69,7 +71,7 @@ impl Configurations {
 
     /// From `from` on, these are the members.
     pub fn add(&mut self, from: Slot, members: Vec<NodeId>) {
-        self.all.push(Configuration { from, members });
+        self.all.push(Configuration { from, members: members.into() });
     }
 
     /// Records a chosen operation of an administrator, and returns whether it takes effect. It does not if it is a

@@ -11,7 +11,7 @@ use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{
-    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
+    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
 };
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
@@ -153,7 +153,7 @@ impl Parameters {
 
     fn settings(&self, nodes: u32) -> Settings {
         Settings {
-            members: self.initial_members(nodes),
+            members: self.initial_members(nodes).into(),
             quorums: self.quorums.clone(),
             election_timeout: self.election_timeout,
             heartbeat: self.heartbeat,
@@ -208,11 +208,6 @@ impl Registration for MultiPaxos {
         parameters.check(nodes)?;
         let settings = parameters.settings(nodes);
         Ok(NodeId::all(nodes).map(|_| settings.clone()).collect())
-    }
-
-    /// A pair of nodes takes up to 18 bytes.
-    fn node_limit(_parameters: &Parameters) -> NodeLimit {
-        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

@@ -13,6 +13,7 @@ use orrery_sim::{
 };
 
 use crate::shared::kv::{Administered, Output, Store};
+use crate::shared::node_list::NodeList;
 use crate::shared::replicated::{Milestone, Replica};
 
 use super::configuration::Configurations;
@@ -42,7 +43,7 @@ protocol!(MultiPaxos {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
     /// The acceptors of the first configuration.
-    pub members: Vec<NodeId>,
+    pub members: NodeList,
     /// Which of them are quorums.
     pub quorums: Quorums,
     /// How long a process waits for a message from a leader before it starts a scout. Drawn at random each time.

@@ -10,6 +10,7 @@ use orrery_sim::{
     protocol,
 };
 
+use crate::shared::node_list::NodeList;
 use crate::shared::quorum::majority;
 
 use super::acceptor::Acceptor;
@@ -60,9 +61,9 @@ pub enum Output {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
     /// Who accepts.
-    pub acceptors: Vec<NodeId>,
+    pub acceptors: NodeList,
     /// Who learns.
-    pub learners: Vec<NodeId>,
+    pub learners: NodeList,
     /// Whether this process proposes.
     pub is_proposer: bool,
     /// The only process that proposes, if there is a distinguished one (§2.4).

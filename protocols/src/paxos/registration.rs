@@ -9,14 +9,13 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{
-    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
-};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
     WorldRef,
 };
 
+use crate::shared::node_list::NodeList;
 use crate::shared::quorum::majority;
 
 use super::message::Message;
@@ -189,10 +188,12 @@ impl Registration for Paxos {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         parameters.check(nodes)?;
-        let proposers = listed(parameters.proposers.as_ref(), nodes);
+        let proposers = NodeList::from(listed(parameters.proposers.as_ref(), nodes));
+        let acceptors = NodeList::from(listed(parameters.acceptors.as_ref(), nodes));
+        let learners = NodeList::from(listed(parameters.learners.as_ref(), nodes));
         let settings = |id: NodeId| Settings {
-            acceptors: listed(parameters.acceptors.as_ref(), nodes),
-            learners: listed(parameters.learners.as_ref(), nodes),
+            acceptors: acceptors.clone(),
+            learners: learners.clone(),
             is_proposer: proposers.contains(&id),
             distinguished: parameters.distinguished,
             learning: parameters.learning,
@@ -203,11 +204,6 @@ impl Registration for Paxos {
             quorum: parameters.quorum,
         };
         Ok(NodeId::all(nodes).map(settings).collect())
-    }
-
-    /// A pair of nodes takes up to 18 bytes.
-    fn node_limit(_parameters: &Parameters) -> NodeLimit {
-        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

@@ -82,7 +82,7 @@ impl Server {
             ..Primary::default()
         });
         self.lease_until = Some(ctx.now() + self.settings.lease);
-        ctx.note(Note::Serving { epoch: self.epoch, backups: backups.clone() });
+        ctx.note(Note::Serving { epoch: self.epoch, backups: backups.to_vec() });
         ctx.set_timer(Timer::Retransmit, self.settings.retransmit);
     }
 
@@ -108,7 +108,7 @@ impl Server {
             parked: before.parked,
             ..Primary::default()
         });
-        for backup in self.view.backups.clone() {
+        for &backup in &self.view.backups.clone() {
             self.send_updates(backup, ctx);
         }
         ctx.set_timer(Timer::Retransmit, self.settings.retransmit);

@@ -137,7 +137,7 @@ impl Registration for PrimaryBackup {
         Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
     }
 
-    /// A pair of nodes takes up to 18 bytes.
+    /// Each server gets a list of all others with each lease.
     fn node_limit(_parameters: &Parameters) -> NodeLimit {
         NodeLimit::Always(30_000)
     }

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, LocalTime, NodeId, Start};
 
+use crate::shared::node_list::NodeList;
 use crate::shared::number::number;
 
 use super::message::{Alive, Message};
@@ -24,7 +25,7 @@ pub struct View {
     /// The server that clients turn to.
     pub primary: NodeId,
     /// The servers that must acknowledge every commit, in the order in which they take over.
-    pub backups: Vec<NodeId>,
+    pub backups: NodeList,
 }
 
 impl View {
@@ -35,7 +36,7 @@ impl View {
 
     /// Whether `id` is in it.
     pub fn contains(&self, id: NodeId) -> bool {
-        self.servers().any(|server| server == id)
+        self.primary == id || self.backups.contains(&id)
     }
 }
 
@@ -114,9 +115,9 @@ impl ViewService {
     fn hear_primary(&mut self, alive: &Alive, ctx: &mut Context<'_, PrimaryBackup>) {
         let mut view = self.view.clone();
         if alive.is_primary {
-            view.backups.retain(|backup| !alive.suspects.contains(backup));
+            let kept = self.view.backups.iter().filter(|backup| !alive.suspects.contains(backup));
             let news = alive.vouched.iter().filter(|server| !self.view.contains(**server));
-            view.backups.extend(news);
+            view.backups = kept.chain(news).copied().collect();
         }
         if !alive.is_primary || view != self.view {
             self.change(view, ctx);
@@ -149,7 +150,7 @@ impl ViewService {
     fn change(&mut self, view: View, ctx: &mut Context<'_, PrimaryBackup>) {
         self.view = View { epoch: self.view.epoch.next(), ..view };
         let View { epoch, primary, backups } = self.view.clone();
-        ctx.note(Note::ViewChanged { epoch, primary, backups });
+        ctx.note(Note::ViewChanged { epoch, primary, backups: backups.to_vec() });
         ctx.checkpoint(vec![Record::View(self.view.clone())]);
         ctx.sync();
         ctx.broadcast(&Message::View(self.view.clone()));

@@ -294,7 +294,7 @@ impl Registration for Raft {
         NodeId::all(nodes).map(|id| parameters.config(id, nodes)).collect()
     }
 
-    /// A pair of nodes takes up to 18 bytes.
+    /// The servers share a list of so many ids.
     fn node_limit(_parameters: &Parameters) -> NodeLimit {
         NodeLimit::Always(30_000)
     }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, Start, bug};
 
-use crate::shared::bank::{Posting, home};
+use crate::shared::bank::{Posting, accounts_at};
 
 use super::bugs::ALWAYS_COMPENSATES;
 use super::{Message, Note, Record, Saga, StepId};
@@ -35,8 +35,7 @@ impl Bank {
     /// Restores the state from the journal.
     pub(super) fn recover(start: &Start<'_, Saga>) -> Self {
         let settings = start.config;
-        let hosted =
-            (0..settings.accounts).filter(|account| home(*account, &settings.banks) == start.id);
+        let hosted = accounts_at(start.id, settings.accounts, &settings.banks);
         let balances = hosted.map(|account| (account, settings.balance)).collect();
         let mut bank = Self { balances, steps: BTreeMap::new() };
         for record in start.journal.records() {

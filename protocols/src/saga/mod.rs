@@ -55,6 +55,7 @@ use orrery_sim::{
 };
 
 use crate::shared::bank::{Operation, Output, Posting, TxId};
+use crate::shared::node_list::NodeList;
 
 use bank::{Bank, Progress};
 use component::Component;
@@ -80,7 +81,7 @@ protocol!(Saga {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Settings {
     /// The nodes that have accounts.
-    pub banks: Vec<NodeId>,
+    pub banks: NodeList,
     /// The number of accounts. They are assigned round-robin.
     pub accounts: u32,
     /// The initial balance of each account.

@@ -7,14 +7,13 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{
-    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
-};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::shared::assertion::journal_assertions;
 use crate::shared::bank::{self, Operation};
 use crate::shared::kit::{check_positive, count};
+use crate::shared::node_list::NodeList;
 
 use super::invariants::{AllOrCompensated, BalancesAreSteps, journal};
 use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};
@@ -58,7 +57,7 @@ impl Default for Parameters {
 
 impl Parameters {
     fn settings(&self, nodes: u32) -> Result<Settings, String> {
-        let banks: Vec<NodeId> = (2..=nodes).map(NodeId).collect();
+        let banks: NodeList = (2..=nodes).map(NodeId).collect();
         if banks.is_empty() {
             return Err(String::from("1 node leaves none for banks: use 2 or more"));
         }
@@ -93,11 +92,6 @@ impl Registration for Saga {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
-    }
-
-    /// A pair of nodes takes up to 18 bytes.
-    fn node_limit(_parameters: &Parameters) -> NodeLimit {
-        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

@@ -6,6 +6,7 @@
 //! - [`kit`] and [`figure`]: invariants made of functions, statistics, labels and sketches.
 //! - `conformance`: rules that each single step of a node obeys.
 //! - `log`: a list that messages can carry whole, at no cost for its length.
+//! - `node_list`: a list of peers that all nodes share.
 //! - [`quorum`]: the arithmetic of majorities.
 //! - `replicated`: what all replicated logs have in common, and their common invariants.
 
@@ -19,6 +20,7 @@ pub mod kit;
 pub mod kv;
 pub(crate) mod log;
 pub(crate) mod neighbours;
+pub(crate) mod node_list;
 pub(crate) mod number;
 pub(crate) mod permutation;
 pub mod quorum;

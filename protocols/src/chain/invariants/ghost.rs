@@ -6,12 +6,13 @@ use orrery_sim::step::Event;
 use orrery_sim::{NodeId, Step, WorldRef};
 
 use crate::chain::{Chain, Epoch, MASTER, Note, Record, Server, Station};
+use crate::shared::node_list::NodeList;
 
 /// The latest chain, and the tail of every configuration.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Ghost {
     /// From head to tail; empty before the first step.
-    pub(super) chain: Vec<NodeId>,
+    pub(super) chain: NodeList,
     /// The tail of each configuration, `e1` first.
     tails: Vec<NodeId>,
 }
@@ -49,7 +50,7 @@ impl Ghost {
         // If a master loses a decision in a crash before any node learned of it, it uses the number again.
         self.tails.truncate(usize::try_from(number.0 - 1).unwrap_or(usize::MAX));
         self.tails.extend(chain.last());
-        self.chain = chain;
+        self.chain = chain.into();
     }
 
     /// The tail of that configuration.
@@ -63,10 +64,14 @@ impl Ghost {
         id: Option<NodeId>,
         world: WorldRef<'a, Station>,
     ) -> impl Iterator<Item = [(NodeId, &'a Server); 2]> {
-        self.chain.windows(2).filter_map(move |pair| {
-            let is_wanted = id.is_none_or(|id| pair.contains(&id));
-            let [first, second] = [server(world, pair[0]), server(world, pair[1])];
-            is_wanted.then_some([(pair[0], first?), (pair[1], second?)])
+        let around =
+            |place: usize| &self.chain[place.saturating_sub(1)..self.chain.len().min(place + 2)];
+        let part = match id {
+            Some(id) => self.chain.position(id).map_or(&[][..], around),
+            None => &self.chain[..],
+        };
+        part.windows(2).filter_map(move |pair| {
+            Some([(pair[0], server(world, pair[0])?), (pair[1], server(world, pair[1])?)])
         })
     }
 }

@@ -62,7 +62,7 @@ pub fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Site>>> {
         Box::new(Decisions::new(Rule::NonTriviality)),
         Box::new(LogBeforeSend::new(settings)),
         Box::new(PreparedRemembered::default()),
-        Box::new(MoneyConserved::new(settings.participants.clone(), money)),
+        Box::new(MoneyConserved::new(settings.participants.to_vec(), money)),
         Box::new(Isolation::new(money)),
         Box::new(EverybodyDecides::new(Promise::WithoutFaults, settings)),
         Box::new(EverybodyDecides::new(Promise::AfterRepair, settings)),

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::shared::node_list::NodeList;
 use orrery_sim::NodeId;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::Workload;
@@ -148,6 +149,12 @@ pub enum Output {
 /// The node that has an account. Accounts are assigned to nodes in turn.
 pub(crate) fn home(account: u32, banks: &[NodeId]) -> NodeId {
     banks[account as usize % banks.len()]
+}
+
+/// Those of the first `count` accounts whose [`home`] is `node`.
+pub(crate) fn accounts_at(node: NodeId, count: u32, banks: &NodeList) -> impl Iterator<Item = u32> {
+    let first = banks.position(node).map_or(count, |index| index as u32);
+    (first..count).step_by(banks.len())
 }
 
 /// The holders of an account's lock.
