@@ -43,12 +43,8 @@ impl<T> Log<T> {
     }
 
     /// The elements from the one at `index` on, in order.
-    pub(crate) fn elements_from(&self, index: usize) -> Vec<&T> {
-        let backwards = std::iter::successors(self.0.as_ref(), |entry| entry.before.0.as_ref());
-        let wanted = backwards.take_while(|entry| entry.len > index);
-        let mut elements: Vec<&T> = wanted.map(|entry| &entry.element).collect();
-        elements.reverse();
-        elements
+    pub(crate) fn elements_from(&self, index: usize) -> impl Iterator<Item = &T> {
+        Elements { log: self, index }
     }
 
     /// Keeps only the first `len` elements.
@@ -170,22 +166,45 @@ impl<T: Ord> PartialOrd for Log<T> {
 
 impl<T: Debug> Debug for Log<T> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        self.elements_from(0).fmt(f)
+        f.debug_list().entries(self.elements_from(0)).finish()
     }
 }
 
 impl<T: Serialize> Serialize for Log<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.summary().serialize_with(&Elements(self), serializer)
+        self.summary().serialize_with(&Elements { log: self, index: 0 }, serializer)
     }
 }
 
-/// Lists the elements only if a serializer asks for them.
-struct Elements<'a, T>(&'a Log<T>);
+/// The elements from the one at `index` on. A view that shows only the end of a log skips the others without reading them.
+struct Elements<'a, T> {
+    log: &'a Log<T>,
+    index: usize,
+}
+
+impl<'a, T> Iterator for Elements<'a, T> {
+    type Item = &'a T;
+
+    fn next(&mut self) -> Option<&'a T> {
+        let element = self.log.get(self.index)?;
+        self.index += 1;
+        Some(element)
+    }
+
+    fn nth(&mut self, skipped: usize) -> Option<&'a T> {
+        self.index = self.index.saturating_add(skipped);
+        self.next()
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        let left = self.log.len().saturating_sub(self.index);
+        (left, Some(left))
+    }
+}
 
 impl<T: Serialize> Serialize for Elements<'_, T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.0.elements_from(0).serialize(serializer)
+        serializer.collect_seq(self.log.elements_from(self.index))
     }
 }
 
@@ -216,7 +235,8 @@ mod tests {
             assert_eq!((Value::of(&log), size_of(&log)), (Value::of(list), size_of(list)));
             for index in 0..=list.len() {
                 assert_eq!(log.get(index), list.get(index));
-                assert!(log.elements_from(index).into_iter().eq(&list[index..]));
+                assert!(log.elements_from(index).eq(&list[index..]));
+                assert_eq!(log.elements_from(0).nth(index), list.get(index));
                 let mut shorter = log.clone();
                 shorter.truncate(index);
                 assert_eq!(shorter, log_of(&list[..index]));

@@ -90,11 +90,12 @@ impl HotStuff {
         {
             current.has_proposed = true;
             // No pending request is in the part of the branch that this replica has executed.
-            let unexecuted =
-                high_qc.branch.elements_from(high_qc.branch.common_len(&turn.service.log));
+            let executed = high_qc.branch.common_len(&turn.service.log);
+            let is_new = |command: &Command| {
+                high_qc.branch.elements_from(executed).all(|other| other != command)
+            };
             let mut requests = turn.service.pending.iter().map(|(command, _)| *command);
-            let command =
-                requests.find(|command| !unexecuted.contains(&command)).unwrap_or(Command::Null);
+            let command = requests.find(is_new).unwrap_or(Command::Null);
             turn.note(Note::Proposed { view, sequence: high_qc.branch.len() + 1, command });
             turn.propose(view, command, high_qc);
         }

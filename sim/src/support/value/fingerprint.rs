@@ -8,7 +8,7 @@ use std::cell::Cell;
 use serde::ser::{self, Serialize, Serializer};
 
 use super::{Value, without_first};
-use crate::support::digest::{Digest, DigestError};
+use crate::support::digest::{Digest, DigestError, UNRECORDED};
 
 /// Changes if `Value::brief(data, most)` does.
 pub(super) fn fingerprint<T: Serialize + ?Sized>(data: &T, most: usize) -> u128 {
@@ -171,7 +171,8 @@ impl Serializer for Hasher<'_> {
         inner: &T,
     ) -> Result<(), DigestError> {
         self.name(Tag::Newtype, name);
-        inner.serialize(self)
+        // Either the tree leaves it out too, or a summary stands for it.
+        if name == UNRECORDED { Ok(()) } else { inner.serialize(self) }
     }
     #[inline]
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
