@@ -22,6 +22,7 @@ mod processes;
 mod python;
 mod questions;
 mod released;
+mod sizes;
 mod support;
 mod sweeps;
 mod ui;
