@@ -19,8 +19,8 @@ from typing import Iterator
 
 from workspace import ROOT
 
-# `.ci/bench` measures sweeps of these scenarios, and hunts in Raft and commit. The training leaves them out.
-MEASURED = ["raft/chaos", "paxos/chaos", "crdt/chaos"]
+# `.ci/bench` measures sweeps of these scenarios, and hunts in Raft. The training leaves them out.
+MEASURED = ["raft/chaos", "paxos/chaos"]
 HUNTED = ["multi-paxos", "paxos", "vr", "chain", "abd", "dynamo", "bft", "swim", "two-phase-commit"]
 EXPLORED = ["raft/small", "gossip/small", "byzantine/generals --set lies=any"]
 PYTHON_NODE = ROOT / "process/libraries/python"

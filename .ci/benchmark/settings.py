@@ -1,0 +1,30 @@
+"""What the command line tells each part."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Pattern
+
+OURS = "this checkout"
+
+
+@dataclass(frozen=True)
+class Settings:
+    program: Path
+    # The earlier programs, by their names.
+    baselines: dict[str, Path]
+    # The other programs that `--peers` and `--searches` name. A part builds the one that it needs, if it is missing.
+    peers: Path | None
+    searches: Path | None
+    turns: int
+    scale: float
+    counts_instructions: bool
+    # The parts on growth measure only the rows whose title matches this regular expression.
+    rows: Pattern[str]
+
+    def programs(self) -> dict[str, Path]:
+        return {OURS: self.program, **self.baselines}
+
+    def scaled(self, size: int) -> int:
+        return max(1, int(size * self.scale))
