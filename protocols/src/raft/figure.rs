@@ -73,16 +73,15 @@ fn main_columns(server: &Server) -> &'static [&'static str] {
 }
 
 /// The command in a box. Given logs consist of no-ops, and a row of that word would hide their terms.
-/// A leader appends only one no-op in its term, so each server labels that one.
+/// So only the first entry of a term is labelled as a no-op. All servers that have an entry agree on whether it is the first.
 fn command(server: &Server, index: u64) -> Option<String> {
-    let payload = |index| server.log.get(Index(index)).map(|entry| &entry.payload);
-    let is_no_op = |index| matches!(payload(index), Some(Payload::Command(Command::NoOp)));
-    let term = |index| server.log.term_at(Index(index));
-    let is_twin = |other| is_no_op(other) && term(other) == term(index);
-    if is_no_op(index) && (!server.settings.no_op || is_twin(index - 1) || is_twin(index + 1)) {
+    let entry = server.log.get(Index(index))?;
+    let is_no_op = matches!(entry.payload, Payload::Command(Command::NoOp));
+    let begins_term = server.log.term_at(Index(index - 1)) != Some(entry.term);
+    if is_no_op && !(server.settings.no_op && begins_term) {
         return None;
     }
-    Some(match payload(index)? {
+    Some(match &entry.payload {
         Payload::Command(command) => command.boxed(),
         Payload::Configuration(_) => String::from("config"),
     })
