@@ -27,7 +27,10 @@ fn the_main_command_tells_its_story_in_eighty_columns() {
 fn a_planted_bug_fails_with_its_rule_its_facts_and_the_next_command() {
     let text = printed(&orrery(&["run", "raft/figure-8", "--bug", "R1"]), 1);
     assert!(text.contains("\nfail  Leader Completeness (Raft, figure 3 and §5.4.3)"), "{text}");
-    assert!(has(&text, "NO. n1 committed i2 of t2") && has(&text, "and has i2 of t3"), "{text}");
+    assert!(
+        has(&text, "NO. n1 committed entry 2 of term 2") && has(&text, "has entry 2 of term 3"),
+        "{text}"
+    );
     assert!(!text.contains("what changed") && !text.contains("Served?"), "{text}");
     let verbose = out(&orrery(&["run", "raft/figure-8", "--bug", "R1", "--verbose"]));
     assert!(verbose.contains("Safe?       NO.") && verbose.contains(" of 141 events"), "{verbose}");

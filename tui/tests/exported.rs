@@ -5,7 +5,7 @@ use orrery::harness::RunOptions;
 use orrery::scenarios::{Catalogue, Token, registry};
 
 /// Figure 8: an entry on a majority of disks, and not committed
-/// It failed: n1 committed i2 of t2 as leader of t4 at 0.456000s (#109); n5 leads t5 and has i2 of t3 at 0.652000s (#141)
+/// It failed: n1 committed entry 2 of term 2 as leader of term 4 at 0.456000s (#109); n5 leads term 5 and has entry 2 of term 3 at 0.652000s (#141)
 #[test]
 fn raft_figure_8_seed_8() {
     let token: Token = "raft/figure-8@8+bug=R1~95623300".parse().expect("a token");

@@ -10,11 +10,11 @@ use crate::shared::number::number;
 
 number! {
     /// The number of a configuration: the master counts them, from `e1`.
-    Epoch, "e"
+    Epoch, "e", "epoch"
 }
 number! {
     /// A position in `Hist`, from `p1`. It is also the number of updates up to it, so `p0` is before the first one.
-    Place, "p"
+    Place, "p", "place"
 }
 
 impl Place {

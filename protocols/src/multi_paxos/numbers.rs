@@ -6,6 +6,8 @@ use serde::{Serialize, Serializer};
 
 use orrery_sim::NodeId;
 
+use crate::shared::number::number;
+
 /// A ballot: a round of the protocol with one leader (PMMC, §2.2). Ballots are ordered by the round first, so every
 /// process can exceed any ballot. They are unique, because they contain their leader. `None` in place of a ballot means
 /// ⊥, which is below all others.
@@ -53,42 +55,13 @@ impl Serialize for Ballot {
     }
 }
 
-/// Defines a counting number that prints as a letter and the number.
-macro_rules! number {
-    ($(#[$doc:meta])* $name:ident, $letter:literal) => {
-        $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-        pub struct $name(pub u64);
-
-        impl $name {
-            /// The next one.
-            #[must_use]
-            pub const fn next(self) -> Self {
-                Self(self.0 + 1)
-            }
-        }
-
-        impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.pad(&format!(concat!($letter, "{}"), self.0))
-            }
-        }
-
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                fmt::Debug::fmt(self, f)
-            }
-        }
-    };
-}
-
 number! {
     /// A position in the sequence of commands, from `s1`. Each is filled by its own instance of Paxos.
-    Slot, "s"
+    Slot, "s", "slot"
 }
 number! {
     /// A round of heartbeats of one leader, by which it finds out that it still is one.
-    Round, "r"
+    Round, "r", "round"
 }
 
 impl Slot {

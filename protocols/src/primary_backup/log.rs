@@ -11,7 +11,7 @@ use super::view::Epoch;
 
 number! {
     /// A place in the log, from `i1`. An index also counts the entries up to it: `i0` is before the first.
-    Index, "i"
+    Index, "i", "entry"
 }
 
 impl Index {

@@ -14,7 +14,7 @@ use super::{Note, PrimaryBackup, Record, Settings, Timer};
 
 number! {
     /// The number of a view, from `e1`.
-    Epoch, "e"
+    Epoch, "e", "epoch"
 }
 
 /// The primary and its backups.

@@ -5,17 +5,17 @@ use crate::shared::number::number;
 number! {
     /// A term: time is divided into them, and each has one leader at most (§5.1). A server begins
     /// in `t0`, in which there are no elections.
-    Term, "t"
+    Term, "t", "term"
 }
 number! {
     /// A place in the log, from `i1`. An index also counts the entries up to it: `i0` is before the
     /// first.
-    Index, "i"
+    Index, "i", "entry"
 }
 number! {
     /// A round of heartbeats within one term, by which a leader finds out that it still is one
     /// (dissertation, §6.4).
-    Round, "r"
+    Round, "r", "round"
 }
 
 impl Index {

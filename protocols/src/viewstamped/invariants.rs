@@ -86,8 +86,8 @@ impl Monitor<Replica> for OnePrimary {
                 rule: Self::NAME,
                 source: "Liskov & Cowling 2012, §3 and §4.2",
                 facts: vec![
-                    format!("{first} began to lead {view} at {at}"),
-                    format!("{id} began to lead {view} at {}", step.when()),
+                    format!("{first} began to lead {view:#} at {at}"),
+                    format!("{id} began to lead {view:#} at {}", step.when()),
                 ],
                 nodes: vec![first, id],
             });
@@ -122,9 +122,9 @@ impl Committed {
         let committed = self.log.get(place).map_or_else(|| "nothing".into(), Command::words);
         Some(match replica.log().get(place) {
             Some(other) => {
-                format!("has {} at {op}, where {committed} was committed", other.words())
+                format!("has {} at {op:#}, where {committed} was committed", other.words())
             }
-            None => format!("has a log up to {}, and {op} was committed", replica.op_number()),
+            None => format!("has a log up to {:#}, and {op:#} was committed", replica.op_number()),
         })
     }
 }
@@ -152,8 +152,11 @@ impl CommittedSurvives {
             rule: Self::NAME,
             source: "Liskov & Cowling 2012, §4.2, correctness",
             facts: vec![
-                format!("{count} requests were committed, the last one in {}", self.committed.view),
-                format!("{id} leads {} and {lack}, at {}", replica.view_number(), world.when()),
+                format!(
+                    "{count} requests were committed, the last one in {:#}",
+                    self.committed.view
+                ),
+                format!("{id} leads {:#} and {lack}, at {}", replica.view_number(), world.when()),
             ],
             nodes: vec![id],
         })
@@ -226,7 +229,7 @@ impl Monitor<Replica> for RecoveredForgetNothing {
                         source: "Liskov & Cowling 2012, §4.3",
                         facts: vec![
                             format!("{count} requests were committed when {id} asked, at {at}"),
-                            format!("{id} recovered in {view} and {lack}, at {}", step.when()),
+                            format!("{id} recovered in {view:#} and {lack}, at {}", step.when()),
                         ],
                         nodes: vec![id],
                     });
@@ -251,7 +254,7 @@ fn peers(after: &After<'_, Replica>) -> Check {
     ensure!(
         "a replica would report its current view as its last normal one",
         own.last_normal == view,
-        "works in {view}, and would report {}",
+        "works in {view:#}, and would report {:#}",
         own.last_normal
     );
     // An acknowledgement changes only what the primary knows of its sender.
@@ -269,12 +272,12 @@ fn peers(after: &After<'_, Replica>) -> Check {
         ensure!(
             "a backup's log is a prefix of its primary's",
             backup.at(last) == primary.at(last),
-            "works in {view}, where {id} has a request at {last} that the primary lacks"
+            "works in {view:#}, where {id} has a request at {last:#} that the primary lacks"
         );
         ensure!(
             "a backup has the requests for which it is counted",
             counted <= last,
-            "works in {view}, where the primary counts {id} up to {counted}, whose log ends at {last}"
+            "works in {view:#}, where the primary counts {id} up to {counted:#}, whose log ends at {last:#}"
         );
     }
     Ok(())

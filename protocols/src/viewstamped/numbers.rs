@@ -6,12 +6,12 @@ use crate::shared::number::number;
 
 number! {
     /// A view-number: time is divided into views, and each has one primary. The first is `v0`.
-    ViewNumber, "v"
+    ViewNumber, "v", "view"
 }
 number! {
     /// An op-number: the place of a request in the log, from `o1`. It also counts the requests up to it; `o0` is before
     /// the first.
-    OpNumber, "o"
+    OpNumber, "o", "operation"
 }
 
 impl ViewNumber {

@@ -21,7 +21,7 @@ struct Replied {
 impl Replied {
     fn fact(&self) -> String {
         let Self { place, operation, by, at } = self;
-        format!("{by} answered {operation}, which it has at {place}, at {at}")
+        format!("{by} answered {operation}, which it has at {place:#}, at {at}")
     }
 }
 
@@ -45,8 +45,8 @@ impl RepliedEverywhere {
                 continue;
             }
             let has = match there {
-                Some(other) => format!("{id} has {other} at {}", replied.place),
-                None => format!("{id} has processed up to {}", server.hist.last()),
+                Some(other) => format!("{id} has {other} at {:#}", replied.place),
+                None => format!("{id} has processed up to {:#}", server.hist.last()),
             };
             return Err(Violation {
                 rule: Self::NAME,
@@ -102,13 +102,13 @@ impl QueriesAtTail {
         place: Place,
         number: Epoch,
     ) -> Result<(), Violation> {
-        let answered = format!("{id} answered a query from {place} in {number} at {now}");
+        let answered = format!("{id} answered a query from {place:#} in {number:#} at {now}");
         let conflict = match (self.ghost.tail(number), self.latest, self.furthest) {
             (Some(tail), _, _) if tail != id => {
-                Some((format!("the tail of {number} is {tail}"), tail))
+                Some((format!("the tail of {number:#} is {tail}"), tail))
             }
             (_, Some((later, by, at)), _) if number < later => {
-                Some((format!("{by} had answered one in {later} at {at}"), by))
+                Some((format!("{by} had answered one in {later:#} at {at}"), by))
             }
             (_, _, Some(furthest)) if place < furthest.place => {
                 Some((furthest.fact(), furthest.by))
@@ -187,9 +187,9 @@ impl Monitor<Station> for CleanVersions {
                 rule: "Clean Versions",
                 source: "Terrace & Freedman 2009, §2.3",
                 facts: vec![
-                    format!("the tail has processed up to {}", self.processed),
+                    format!("the tail has processed up to {:#}", self.processed),
                     format!(
-                        "{id} answered {operation} with the version of {version} at {}",
+                        "{id} answered {operation} with the version of {version:#} at {}",
                         step.when()
                     ),
                 ],

@@ -36,8 +36,8 @@ impl UpdatePropagation {
             return Ok(());
         }
         let says = |id: NodeId, server: &Server| match at(server) {
-            Some(operation) => format!("{id} has {operation} at {place}, at {now}"),
-            None => format!("{id} has processed up to {}, at {now}", server.hist.last()),
+            Some(operation) => format!("{id} has {operation} at {place:#}, at {now}"),
+            None => format!("{id} has processed up to {:#}, at {now}", server.hist.last()),
         };
         Err(Violation {
             rule: Self::NAME,
@@ -79,7 +79,7 @@ impl Monitor<Station> for UpdatePropagation {
             if first.hist.last() == second.hist.last() && first.store != second.store {
                 let facts = vec![
                     format!("{i} has {:?}", first.store),
-                    format!("{j} has {:?} by the same {}", second.store, second.hist.last()),
+                    format!("{j} has {:?} by the same {:#}", second.store, second.hist.last()),
                 ];
                 let source = "van Renesse & Schneider 2004, §2: Hist determines the state";
                 return Err(Violation { rule: Self::NAME, source, facts, nodes: vec![i, j] });
@@ -119,13 +119,13 @@ impl Monitor<Station> for InprocessRequests {
                 source: "van Renesse & Schneider 2004, §3, Inprocess Requests Invariant",
                 facts: vec![
                     format!(
-                        "{i} has processed up to {}, and has no more of it in Sent than what comes behind {}, at {}",
+                        "{i} has processed up to {:#}, and has no more of it in Sent than what comes behind {:#}, at {}",
                         first.hist.last(),
                         first.acknowledged,
                         step.when()
                     ),
                     format!(
-                        "{j}, which comes behind it, has processed up to {}: it lacks {lacks}",
+                        "{j}, which comes behind it, has processed up to {:#}: it lacks {lacks:#}",
                         second.hist.last()
                     ),
                 ],

@@ -93,7 +93,7 @@ impl Chosen {
     fn fact(&self, slot: Slot) -> String {
         let Self { ballot, command, by, at } = self;
         format!(
-            "{} was chosen in {slot} at {at}: accepted at {} by {}",
+            "{} was chosen in {slot:#} at {at}: accepted at {} by {}",
             words(command),
             number(*ballot),
             listed(by)
@@ -227,15 +227,15 @@ impl Agreement {
             Some(chosen) => chosen.fact(slot),
             None => match self.slots.get(slot).and_then(|ghost| ghost.accepted.first()) {
                 Some(first) => format!(
-                    "no quorum has a command for {slot} on disk ({} was accepted at {} by {})",
+                    "no quorum has a command for {slot:#} on disk ({} was accepted at {} by {})",
                     words(&first.command),
                     number(first.ballot),
                     listed(&first.by)
                 ),
-                None => format!("no acceptor has a command for {slot} on disk"),
+                None => format!("no acceptor has a command for {slot:#} on disk"),
             },
         };
-        let learned = format!("{id} takes {} for chosen in {slot} at {now}", words(command));
+        let learned = format!("{id} takes {} for chosen in {slot:#} at {now}", words(command));
         let source = "Paxos Made Simple, §2.1: a process never learns that a value has been chosen unless it actually has been";
         Err(violation("Integrity", source, vec![fact, learned], vec![id]))
     }

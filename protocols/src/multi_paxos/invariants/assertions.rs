@@ -18,14 +18,14 @@ pub(super) fn state(after: &After<'_>) -> Check {
     ensure!(
         "a replica performs each decision that is next",
         replica.decisions.get(slot_out).is_none(),
-        "has not performed {slot_out}"
+        "has not performed {slot_out:#}"
     );
     let covered = replica.snapshot.as_ref().map_or(Slot::FIRST, |snapshot| snapshot.slot_out);
     let first = acceptor.accepted.first().max(replica.decisions.first());
     ensure!(
         "a process forgets only the slots of its snapshot",
         first <= covered,
-        "has forgotten all before {first}, and its snapshot ends before {covered}"
+        "has forgotten all before {first:#}, and its snapshot ends before {covered:#}"
     );
     let Some(leadership) = after.node.leadership() else { return Ok(()) };
     ensure!(
@@ -47,18 +47,18 @@ fn proposals(after: &After<'_>, leadership: &Leadership) -> Check {
     ensure!(
         "a leader's open proposals begin at the first slot that it has not performed",
         *oldest == slot_out,
-        "proposes from {oldest} on, and performs {slot_out} next"
+        "proposes from {oldest:#} on, and performs {slot_out:#} next"
     );
     ensure!(
         "a leader proposes only within its window",
         *slot_in <= slot_out.plus(settings.alpha as usize),
-        "has proposed all before {slot_in}, and performs {slot_out} next"
+        "has proposed all before {slot_in:#}, and performs {slot_out:#} next"
     );
     for slot in pvalues.keys() {
         ensure!(
             "a reported pvalue is yet to be proposed, and reads wait for it",
             (slot_in..takeover).contains(&slot),
-            "keeps a pvalue for {slot}, proposes {slot_in} next, and reads from {takeover} on"
+            "keeps a pvalue for {slot:#}, proposes {slot_in:#} next, and reads from {takeover:#} on"
         );
     }
     for note in &after.step.notes {
@@ -67,7 +67,7 @@ fn proposals(after: &After<'_>, leadership: &Leadership) -> Check {
         ensure!(
             "a leader announces no slot in which its own proposal has lost",
             own.is_none_or(|pvalue| pvalue.command == *command),
-            "still leads {}, although another command was chosen in {slot}",
+            "still leads {}, although another command was chosen in {slot:#}",
             number(*ballot)
         );
     }
@@ -84,7 +84,7 @@ fn waiting_work(after: &After<'_>, leadership: &Leadership) -> Check {
     ensure!(
         "a command waits only for the window or for promises",
         (requests.is_empty() && pvalues.is_empty()) || is_full || !is_promised(*slot_in),
-        "could propose in {slot_in}, and lets a command wait"
+        "could propose in {slot_in:#}, and lets a command wait"
     );
     ensure!(
         "a read is under way only while the current acceptors have promised",
@@ -97,7 +97,7 @@ fn waiting_work(after: &After<'_>, leadership: &Leadership) -> Check {
         parked.is_empty()
             || slot_out < *takeover
             || configurations.governing_from(slot_out).any(|known| !is_promised(known.from)),
-        "has performed all before {slot_out}, and has not begun a read"
+        "has performed all before {slot_out:#}, and has not begun a read"
     );
     Ok(())
 }
@@ -121,7 +121,7 @@ pub(super) fn journal(after: &After<'_>) -> Check {
         ensure!(
             "a restart restores the accepted pvalues",
             disk.clone().any(is_it),
-            "has accepted {last} at {}, which its journal lacks",
+            "has accepted {last:#} at {}, which its journal lacks",
             number(pvalue.ballot)
         );
     }
@@ -131,7 +131,7 @@ pub(super) fn journal(after: &After<'_>) -> Check {
         ensure!(
             "an acceptor knows the pvalues in its journal",
             Some(*ballot) <= kept || *slot < acceptor.accepted.first(),
-            "has forgotten that it accepted {slot} at {}",
+            "has forgotten that it accepted {slot:#} at {}",
             number(*ballot)
         );
         let has_lost =
@@ -141,7 +141,7 @@ pub(super) fn journal(after: &After<'_>) -> Check {
         ensure!(
             "a restart takes no other command for a decision",
             !has_lost || disk.clone().any(corrects),
-            "knows that the pvalue of {} in {slot} was not chosen, and its journal has only that pvalue",
+            "knows that the pvalue of {} in {slot:#} was not chosen, and its journal has only that pvalue",
             number(*ballot)
         );
     }

@@ -68,7 +68,7 @@ impl Monitor<Party> for OnePrimary {
         };
         let fact = |id: NodeId| {
             let epoch = server(world, id).map_or(Epoch(0), Server::epoch);
-            format!("{id} is primary of {epoch} and has a lease at {}", step.when())
+            format!("{id} is primary of {epoch:#} and has a lease at {}", step.when())
         };
         Err(Violation {
             rule: "One Primary",
@@ -117,8 +117,8 @@ impl Monitor<Party> for OnePrimaryPerEpoch {
         let (known_life, before) = std::mem::replace(&mut self.epochs[id.index()], (life, now));
         if known_life == life && now < before {
             let facts = vec![
-                format!("{id} was in {before}"),
-                format!("{id} is in {now} at {}", step.when()),
+                format!("{id} was in {before:#}"),
+                format!("{id} is in {now:#} at {}", step.when()),
             ];
             return violation(facts, vec![id]);
         }
@@ -126,8 +126,8 @@ impl Monitor<Party> for OnePrimaryPerEpoch {
             let Note::Serving { epoch, .. } = note else { continue };
             if let Some((first, at)) = self.primaries.insert(*epoch, (id, step.when())) {
                 let facts = vec![
-                    format!("{first} began to serve in {epoch} at {at}"),
-                    format!("{id} began to serve in {epoch} at {}", step.when()),
+                    format!("{first} began to serve in {epoch:#} at {at}"),
+                    format!("{id} began to serve in {epoch:#} at {}", step.when()),
                 ];
                 return violation(facts, vec![first, id]);
             }
@@ -164,7 +164,7 @@ impl Monitor<Party> for AcknowledgedByAll {
                 rule: "Acknowledged by All",
                 source: "BMST, section 8.3",
                 facts: vec![
-                    format!("{id} committed {index} of {epoch} at {}", step.when()),
+                    format!("{id} committed {index:#} of {epoch:#} at {}", step.when()),
                     format!("{without:?} of its view did not have it"),
                 ],
                 nodes: [id].into_iter().chain(without).collect(),
@@ -229,7 +229,9 @@ impl CommittedEntriesStay {
             rule: Self::NAME,
             source: "BMST, section 8.1; KIP-101",
             facts: vec![
-                format!("{index} of {epoch} was committed; the last to commit was {by} at {at}"),
+                format!(
+                    "{index:#} of {epoch:#} was committed; the last to commit was {by} at {at}"
+                ),
                 fact,
             ],
             nodes: vec![by, id],
@@ -258,7 +260,8 @@ impl CommittedEntriesStay {
         }
         let logged = server.log().epoch_at(index);
         if self.epoch_at(index) != logged {
-            let fact = format!("{id} committed {index} of {} at {now}", logged.unwrap_or_default());
+            let fact =
+                format!("{id} committed {index:#} of {:#} at {now}", logged.unwrap_or_default());
             return Err(self.violation(index, id, fact));
         }
         self.last = Some((id, now));
@@ -283,7 +286,8 @@ impl Monitor<Party> for CommittedEntriesStay {
                 Note::Committed { index, .. } => self.commits(id, server, *index, step.when())?,
                 Note::Serving { epoch, .. } => {
                     if let Some(index) = self.missing(server, *epoch) {
-                        let fact = format!("{id} serves in {epoch} without it at {}", step.when());
+                        let fact =
+                            format!("{id} serves in {epoch:#} without it at {}", step.when());
                         return Err(self.violation(index, id, fact));
                     }
                 }

@@ -15,18 +15,18 @@ pub(super) fn state(after: &After<'_>) -> Check {
     ensure!(
         "committed entries are applied",
         last_applied == commit_index,
-        "has committed {commit_index} and applied {last_applied}"
+        "has committed {commit_index:#} and applied {last_applied:#}"
     );
     ensure!(
         "no entry is of a future term",
         log.last_term() <= *current_term,
-        "is in {current_term} with an entry of {}",
+        "is in {current_term:#} with an entry of {:#}",
         log.last_term()
     );
     ensure!(
         "a candidate or leader has its own vote",
         *voted_for == Some(after.id) || !matches!(role, Role::Candidate { .. } | Role::Leader(_)),
-        "has voted for {} in {current_term}",
+        "has voted for {} in {current_term:#}",
         or_none(*voted_for)
     );
     if is_unusual(after) {
@@ -70,13 +70,13 @@ fn snapshot(after: &After<'_>) -> Check {
     ensure!(
         "the log begins where the snapshot ends",
         log.base_index() == index && log.holds(index, term),
-        "has a snapshot up to {index} of {term}, and a log after {}",
+        "has a snapshot up to {index:#} of {term:#}, and a log after {:#}",
         log.base_index()
     );
     ensure!(
         "a snapshot has the values and sessions of its index",
         index < *last_applied || *snapshot.state == *state_machine,
-        "has {} at {last_applied}, and a snapshot with {}",
+        "has {} at {last_applied:#}, and a snapshot with {}",
         state_machine.words_unlike(&snapshot.state),
         snapshot.state.words_unlike(state_machine)
     );
@@ -99,7 +99,7 @@ fn configurations(after: &After<'_>) -> Check {
         ensure!(
             "a server's configurations are those of its snapshot and log",
             logged == Some(known),
-            "has the configuration {known:?} for {index}, where its log has {}",
+            "has the configuration {known:?} for {index:#}, where its log has {}",
             or_none(logged)
         );
     }
@@ -108,7 +108,7 @@ fn configurations(after: &After<'_>) -> Check {
         ensure!(
             "a server knows each configuration in its log",
             after.node.configuration_at(Index(index)) == logged,
-            "ignores {logged:?} at {}",
+            "ignores {logged:?} at {:#}",
             Index(index)
         );
     }
@@ -123,7 +123,7 @@ fn change_is_new(leader: &Server, index: Index) -> Check {
     ensure!(
         "an administrator's request takes effect once",
         keeps_all && (old.is_joint() || old.sessions != new.sessions),
-        "changes {old:?} to {new:?} at {index}, and does not record exactly the new request"
+        "changes {old:?} to {new:?} at {index:#}, and does not record exactly the new request"
     );
     Ok(())
 }
@@ -137,28 +137,28 @@ fn no_work_is_left(after: &After<'_>, leadership: &Leadership) -> Check {
     ensure!(
         "each waiting write has an uncommitted entry",
         commit_index.plus(asked.len()) <= last,
-        "lets {} writes wait, with a log up to {last} that is committed up to {commit_index}",
+        "lets {} writes wait, with a log up to {last:#} that is committed up to {commit_index:#}",
         asked.len()
     );
     if *commit_index < last && unsynced.is_empty() && log.last_term() == *current_term {
         ensure!(
             "a leader commits its entries once a quorum has them",
             !configuration.is_quorum(|id| match_index.get(id) == Some(&last)),
-            "has committed only {commit_index}, although a quorum has {last}"
+            "has committed only {commit_index:#}, although a quorum has {last:#}"
         );
     }
     if !log.holds(*commit_index, *current_term) {
         ensure!(
             "reads wait for a committed entry of the leader's term",
             reads.is_empty(),
-            "has begun a read in {current_term} at {commit_index}"
+            "has begun a read in {current_term:#} at {commit_index:#}"
         );
         return Ok(());
     }
     ensure!(
         "reads begin once an entry of the leader's term is committed",
         parked.is_empty(),
-        "has committed {commit_index} of {current_term}, and has not begun a read"
+        "has committed {commit_index:#} of {current_term:#}, and has not begun a read"
     );
     if after.node.configuration_index() <= *commit_index {
         ensure!(
@@ -187,7 +187,7 @@ pub(super) fn journal(after: &After<'_>) -> Check {
         ensure!(
             "a restart restores the term and the vote",
             (term, vote) == (*current_term, *voted_for),
-            "has voted for {} in {current_term}, and by its journal for {} in {term}",
+            "has voted for {} in {current_term:#}, and by its journal for {} in {term:#}",
             or_none(*voted_for),
             or_none(vote)
         );
@@ -206,7 +206,7 @@ pub(super) fn journal(after: &After<'_>) -> Check {
         ensure!(
             "a restart restores the log",
             stored == log.term_at(index),
-            "has {} as the term of {index}, and its journal has {}",
+            "has {} as the term of {index:#}, and its journal has {}",
             or_none(log.term_at(index)),
             or_none(stored)
         );
@@ -245,7 +245,7 @@ pub(super) fn peers(after: &After<'_>) -> Check {
                     ensure!(
                         "a counted vote is on the voter's disk",
                         *term < stored || (stored, vote) == (*term, Some(after.id)),
-                        "counts {voter} in {term}, whose disk has a vote for {} in {stored}",
+                        "counts {voter} in {term:#}, whose disk has a vote for {} in {stored:#}",
                         or_none(vote)
                     );
                 }
@@ -266,7 +266,7 @@ fn same_configuration(after: &After<'_>, index: Index) -> Check {
         ensure!(
             "servers agree on the configuration at a committed index",
             !knows || own.is_empty() || theirs.is_empty() || own == theirs,
-            "has {own:?} at {index}, and {id} has {theirs:?}"
+            "has {own:?} at {index:#}, and {id} has {theirs:?}"
         );
     }
     Ok(())
@@ -282,7 +282,7 @@ fn progress(after: &After<'_>) -> Check {
         ensure!(
             "an acknowledged round has begun",
             round <= Some(&leadership.round),
-            "is in {}, and counts {} for {id}",
+            "is in {:#}, and counts {} for {id}",
             leadership.round,
             or_none(round)
         );
@@ -295,7 +295,7 @@ fn progress(after: &After<'_>) -> Check {
         ensure!(
             "a server has the leader's log on its disk up to its match index",
             has_it || *current_term < durable_vote(after, id).0,
-            "leads {current_term} with the match index {matched} for {id}, whose disk lacks that entry"
+            "leads {current_term:#} with the match index {matched} for {id}, whose disk lacks that entry"
         );
     }
     Ok(())

@@ -44,7 +44,7 @@ struct Committed {
 impl Committed {
     fn fact(&self) -> String {
         let Self { index, term, in_term, by, at, .. } = self;
-        format!("{by} committed {index} of {term} as leader of {in_term} at {at}")
+        format!("{by} committed {index:#} of {term:#} as leader of {in_term:#} at {at}")
     }
 }
 
@@ -60,15 +60,15 @@ impl LeaderCompleteness {
         }
         let index = committed.index;
         let there = match leader.log().term_at(index) {
-            Some(other) => format!("has {index} of {other}"),
-            None => format!("has a log up to {}", leader.log().last_index()),
+            Some(other) => format!("has {index:#} of {other:#}"),
+            None => format!("has a log up to {:#}", leader.log().last_index()),
         };
         Err(Violation {
             rule: Self::NAME,
             source: "Raft, figure 3 and §5.4.3",
             facts: vec![
                 committed.fact(),
-                format!("{id} leads {} and {there} at {now}", leader.current_term()),
+                format!("{id} leads {:#} and {there} at {now}", leader.current_term()),
             ],
             nodes: vec![committed.by, id],
         })
@@ -234,7 +234,7 @@ impl Applied {
     fn fact(&self, index: Index) -> String {
         let Self { term, operation, by, at } = self;
         let what = operation.map(|id| format!(": {id}")).unwrap_or_default();
-        format!("{by} applied {index} of {term} at {at}{what}")
+        format!("{by} applied {index:#} of {term:#} at {at}{what}")
     }
 }
 
@@ -260,7 +260,7 @@ impl StateMachineSafety {
         let due = progress.last_applied.next();
         progress.last_applied = index;
         if index != due {
-            let facts = vec![format!("{id} was to apply {due} next"), applied.fact(index)];
+            let facts = vec![format!("{id} was to apply {due:#} next"), applied.fact(index)];
             return Err(violation(facts, vec![id]));
         }
         let Some(first) = self.applied.get(index.previous().0 as usize) else {
@@ -279,20 +279,20 @@ impl StateMachineSafety {
         let (commit, last) = (server.commit_index(), server.log().last_index());
         let before = std::mem::replace(&mut progress.commit_index, commit);
         let (fact, conflict) = if commit < before {
-            (format!("{id} knew {before} to be committed"), format!("knows only {commit}"))
+            (format!("{id} knew {before:#} to be committed"), format!("knows only {commit:#}"))
         } else if commit < server.last_applied() {
             let applied = server.last_applied();
-            (format!("{id} applied {applied}"), format!("knows only {commit} to be committed"))
+            (format!("{id} applied {applied:#}"), format!("knows only {commit:#} to be committed"))
         } else if last < commit {
             (
-                format!("{id} knows {commit} to be committed"),
-                format!("has a log up to {last} alone"),
+                format!("{id} knows {commit:#} to be committed"),
+                format!("has a log up to {last:#} alone"),
             )
         } else {
             return Ok(());
         };
         let term = server.current_term();
-        Err(violation(vec![fact, format!("{id} {conflict} in {term} at {now}")], vec![id]))
+        Err(violation(vec![fact, format!("{id} {conflict} in {term:#} at {now}")], vec![id]))
     }
 }
 

@@ -40,7 +40,7 @@ impl Known {
     fn fact(&self) -> String {
         let Self { index, configuration, by, at, .. } = self;
         let voters = members(configuration);
-        format!("{by} knew the voters {voters} at {index} to be committed at {at}")
+        format!("{by} knew the voters {voters} at {index:#} to be committed at {at}")
     }
 }
 
@@ -78,7 +78,7 @@ impl ConfigurationSafety {
         let (term, index) = (leader.current_term(), leader.configuration_index());
         let voters = members(used);
         let leads = format!(
-            "{id} led {term} with the voters {voters} at {index} at {now}: a majority of each need share no server"
+            "{id} led {term:#} with the voters {voters} at {index:#} at {now}: a majority of each need share no server"
         );
         Err(Self::violation(vec![committed.fact(), leads], vec![committed.by, id]))
     }
@@ -93,9 +93,9 @@ impl ConfigurationSafety {
         }
         let facts = vec![
             format!(
-                "{id} had a configuration at {first}, and knew only {commit_index} to be committed"
+                "{id} had a configuration at {first:#}, and knew only {commit_index:#} to be committed"
             ),
-            format!("{id} appended another at {second} at {now}"),
+            format!("{id} appended another at {second:#} at {now}"),
         ];
         Err(Self::violation(facts, vec![id]))
     }

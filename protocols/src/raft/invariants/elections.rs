@@ -28,8 +28,8 @@ impl ElectionSafety {
             rule: Self::NAME,
             source: "Raft, figure 3 and §5.2",
             facts: vec![
-                format!("{first} was elected in {term} at {then}"),
-                format!("{leader} was elected in {term} at {now}"),
+                format!("{first} was elected in {term:#} at {then}"),
+                format!("{leader} was elected in {term:#} at {now}"),
             ],
             nodes: vec![first, leader],
         })
@@ -107,8 +107,8 @@ impl Pledges {
             rule: TermsAndVotes::NAME,
             source: "Raft, §5.2 and figure 2, persistent state",
             facts: vec![
-                format!("{voter} voted for {first} in {old_term} at {then}"),
-                format!("{voter} voted for {candidate} in {term} at {now}"),
+                format!("{voter} voted for {first} in {old_term:#} at {then}"),
+                format!("{voter} voted for {candidate} in {term:#} at {now}"),
             ],
             nodes: vec![voter, first, candidate],
         })
@@ -126,13 +126,13 @@ impl Pledges {
         if least <= term {
             return Ok(());
         }
-        let where_from = if has_crashed { "on its disk" } else { "its current term" };
+        let where_from = if has_crashed { "on its disk" } else { "as its current term" };
         Err(Violation {
             rule: TermsAndVotes::TERMS_INCREASE,
             source: "Raft, §5.1 and figure 2, persistent state",
             facts: vec![
-                format!("{id} had {least} {where_from}"),
-                format!("{id} is in {term} at {now}"),
+                format!("{id} had {least:#} {where_from}"),
+                format!("{id} is in {term:#} at {now}"),
             ],
             nodes: vec![id],
         })

@@ -64,7 +64,7 @@ impl Monitor<Server> for LeaderAppendOnly {
             rule: Self::NAME,
             source: "Raft, figure 3 and §5.3",
             facts: vec![
-                format!("{id} led {term} with a log up to {old_last}"),
+                format!("{id} led {term:#} with a log up to {old_last:#}"),
                 format!("{id} deleted entries of it at {}", step.when()),
             ],
             nodes: vec![id],
@@ -136,7 +136,9 @@ impl LogMatching {
         let fact = |entry: &Known| {
             let Known { term, previous, payload, by, at } = entry;
             let content = content(payload);
-            format!("{by} had {index} of {term} at {at}: {content} after an entry of {previous}")
+            format!(
+                "{by} had {index:#} of {term:#} at {at}: {content} after an entry of {previous:#}"
+            )
         };
         Err(Violation {
             rule: Self::NAME,
