@@ -215,27 +215,46 @@ fn the_pictures_are_current_small_and_used() {
     }
 }
 
-/// The part of the lab's address after `#` that opens the run of a picture at its last event.
+/// The part of the lab's address after `#` that opens the moment of a picture. That is its last event, or the first of an animation.
 fn link_of_picture(command: &str) -> String {
     let words = shlex::split(command).expect(command);
     // The first three words are `orrery export FORMAT`.
     let mut words = words.iter().map(String::as_str).skip(3);
     let mut program = crate::support::program();
     program.arg("link");
-    let mut last_event = "end";
+    let is_animation = command.starts_with("orrery export animation ");
+    let mut moment = String::from(if is_animation { "start" } else { "end" });
     while let Some(word) = words.next() {
         match word {
-            "--to" => last_event = words.next().expect(command),
+            "--from" if is_animation => words.next().expect(command).clone_into(&mut moment),
+            "--to" if !is_animation => words.next().expect(command).clone_into(&mut moment),
             // These options change the picture, and not its run.
-            "--from" | "--hide" | "--keys" => _ = words.next(),
+            "--from" | "--to" | "--hide" | "--keys" => _ = words.next(),
             _ => _ = program.arg(word),
         }
     }
-    let output = program.args(["--at", last_event]).output().unwrap();
+    if command.contains(" --keys ") {
+        moment = event_after_keys(command);
+    }
+    let output = program.args(["--at", &moment]).output().unwrap();
     assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
     let address = String::from_utf8(output.stdout).unwrap();
     let (_site, fragment) = address.trim_end().split_once('#').expect(command);
     fragment.to_string()
+}
+
+/// The event to which the keys of a screenshot lead. The first line names it while the details are shown, and `P` toggles these.
+fn event_after_keys(command: &str) -> String {
+    let mut words = shlex::split(command).expect(command);
+    words[2] = String::from("screen");
+    let keys = words.iter().position(|word| word == "--keys").expect(command) + 1;
+    if words[keys].matches('P').count() % 2 == 1 {
+        words[keys].push('P');
+    }
+    let output = crate::support::program().args(&words[1..]).output().unwrap();
+    let screen = String::from_utf8(output.stdout).unwrap();
+    let (_, rest) = screen.split_once(" event ").expect(command);
+    rest.split('/').next().expect(command).to_string()
 }
 
 /// The site makes each picture a link to its run. It reads these links from a file, because it is built without the program.

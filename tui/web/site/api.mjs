@@ -1,7 +1,7 @@
 // Adds the API documentation that `.ci/api` has written, without the source code.
 
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 
 export const CRATES = new Map([
   ["orrery", "orrery/index.html"],
@@ -19,6 +19,7 @@ const LEFT_OUT = ["src", "src-files.js", ".lock"];
 /** What dependencies implement for every type. It would be most of each page. */
 const BLANKETS = /<h2 id="blanket-implementations".*(?=<\/section><\/div><\/main>)/s;
 const BLANKETS_IN_SIDEBAR = /<h3><a href="#blanket-implementations">.*?<\/ul>/s;
+const CONTENT = /<section id="main-content"[^>]*>/;
 /** A link within the documentation, with its path and its text. */
 const LINK = /<a [^>]*?href="(?!https?:)([^"#?]+)[^>]*>(.*?)<\/a>/gs;
 
@@ -36,7 +37,9 @@ export function writeApi(rustdoc, out) {
     if (!name.endsWith(".html")) continue;
     const page = join(out, name);
     const html = readFileSync(page, "utf8").replace(BLANKETS, "").replace(BLANKETS_IN_SIDEBAR, "");
-    writeFileSync(page, withoutDeadLinks(html, dirname(page)));
+    const site = "../".repeat(name.split(sep).length);
+    const links = `<p><a href="${site}index.html">Web app</a> · <a href="${site}manual/index.html">Manual</a></p>`;
+    writeFileSync(page, withoutDeadLinks(html, dirname(page)).replace(CONTENT, `$&${links}`));
   }
 }
 

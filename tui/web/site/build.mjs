@@ -7,7 +7,7 @@ import { gzipAsync } from "@gfx/zopfli";
 import { build } from "esbuild";
 import { writeApi } from "./api.mjs";
 import { licences } from "./licences.mjs";
-import { writeManual } from "./manual.mjs";
+import { writeBooks } from "./manual.mjs";
 
 const PYODIDE = ["pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "pyodide-lock.json", "python_stdlib.zip"];
 
@@ -36,4 +36,4 @@ for (const name of PYODIDE) copyFileSync(join("node_modules/pyodide", name), joi
 
 writeFileSync(join(out, "licences.txt"), licences(Object.keys(metafile.inputs)));
 writeApi(rustdoc, join(out, "api"));
-writeManual(resolve("../.."), join(out, "manual"));
+writeBooks(resolve("../.."), out);
