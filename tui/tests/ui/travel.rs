@@ -63,10 +63,10 @@ fn what_is_chosen_is_done_and_undone() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn messages_timers_clocks_disks_and_draws_are_within_reach() {
     for (path, word) in [
-        (&["a message", "n", "it is lost"][..], "drop"),
-        (&["a message", "n", "it arrives now"], "deliver"),
-        (&["a message", "n", "a copy"], "duplicate"),
-        (&["a message", "n", "it arrives 100ms"], "delay"),
+        (&["a message", "from n", "it is lost"][..], "drop"),
+        (&["a message", "from n", "it arrives now"], "deliver"),
+        (&["a message", "from n", "a copy"], "duplicate"),
+        (&["a message", "from n", "it arrives 100ms"], "delay"),
         (&["a timer", "n1 Election"], "fire"),
         (&["the clock", "it stops"], "clock"),
         (&["the disk", "it fails"], "disk"),

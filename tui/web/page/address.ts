@@ -1,12 +1,12 @@
 // The part of the address after `#`. It names a run with its cursor, a lesson or an assignment.
 
-import type { Link } from "./protocol";
+import type { LessonLink, Link } from "./protocol";
 
-export type Address = { link: Link } | { lesson: string; step: number } | { assignment: string };
+export type Address = { link: Link } | { lesson: LessonLink } | { assignment: string };
 export type Fields = Record<string, string | string[] | boolean | null | undefined>;
 
 /** A token has plus signs, which a form's encoding would read as blanks. */
-const parameters = () => new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B"));
+const parameters = (hash = location.hash) => new URLSearchParams(hash.slice(1).replaceAll("+", "%2B"));
 
 /** The fields that stay when a setting changes. */
 export function modes(): { view: string | null; predict: boolean } {
@@ -14,12 +14,15 @@ export function modes(): { view: string | null; predict: boolean } {
 }
 
 /** Returns nothing if the address names nothing. */
-export function read(): Address | undefined {
-  const fields = parameters();
+export function read(hash = location.hash): Address | undefined {
+  const fields = parameters(hash);
   const one = (name: string) => fields.get(name) ?? undefined;
   const [run, lesson, assignment] = [one("run"), one("lesson"), one("assignment")];
   if (assignment) return { assignment };
-  if (lesson) return { lesson, step: /^[1-9]\d{0,3}$/.test(one("step") ?? "") ? Number(one("step")) - 1 : 0 };
+  if (lesson) {
+    const whole = (name: string) => (/^\d{1,9}$/.test(one(name) ?? "") ? Number(one(name)) : undefined);
+    return { lesson: { name: lesson, step: (whole("step") || 1) - 1, plan: one("plan"), at: whole("at") } };
+  }
   if (!run) return undefined;
   const [set, bug] = [fields.getAll("set"), fields.getAll("bug")];
   return { link: { run, scenario: one("scenario"), plan: one("plan"), seed: one("seed"), at: one("at"), set, bug } };
@@ -31,4 +34,23 @@ export function fragment(fields: Fields): string {
     values === true ? name : [values || []].flat().map((value) => `${name}=${encoded(value)}`),
   );
   return `#${pairs.join("&")}`;
+}
+
+/**
+ * The address that does what a command does, if there is one.
+ * `orrery run raft/figure-8 --bug R1` becomes `#run=raft/figure-8&bug=R1`. A sweep has no address.
+ */
+export function addressOf(command: string): string | undefined {
+  const lesson = /^orrery\s+lesson\s+([\w-]+\/[\w-]+)$/.exec(command)?.[1];
+  if (lesson) return fragment({ lesson });
+  const [, run, options] =
+    /^orrery\s+(?:run|tui)\s+(\w[\w/-]*)((?:\s+--(?:set|bug|seed)\s+[^\s'"]+)*)$/.exec(command) ?? [];
+  if (options === undefined) return undefined;
+  const values = (option: string) => valuesOf(option, options);
+  return fragment({ run, seed: values("--seed"), set: values("--set"), bug: values("--bug") });
+}
+
+/** The values that an option has in a command. */
+export function valuesOf(option: string, command: string): string[] {
+  return [...command.matchAll(new RegExp(`${option}\\s+(\\S+)`, "g"))].map(([, value]) => value ?? "");
 }

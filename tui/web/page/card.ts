@@ -51,7 +51,8 @@ export class Card {
       this.select(null);
       return;
     }
-    const needsFocus = this.root.hidden || this.root.contains(document.activeElement);
+    const isNew = this.root.hidden;
+    const needsFocus = isNew || this.root.contains(document.activeElement);
     patch(
       this.root,
       bar(
@@ -61,6 +62,7 @@ export class Card {
       ...content,
     );
     this.root.hidden = false;
+    if (isNew) this.root.scrollIntoView({ block: "nearest" });
     if (needsFocus && !this.root.contains(document.activeElement)) this.root.focus({ preventScroll: true });
   }
 

@@ -1,8 +1,8 @@
 // The topics with their scenarios and lessons, the assignments, and the search.
 
 import { fragment } from "./address";
-import { byId, html, notify } from "./dom";
-import { request } from "./engine";
+import { byId, html } from "./dom";
+import { notifyFailure, request } from "./engine";
 import type { Entry, Requests, Topic } from "./protocol";
 
 type Kind = "run" | "lesson" | "assignment";
@@ -13,20 +13,24 @@ const search = byId<HTMLInputElement>("search");
 const holder = byId("entries");
 let lists: Lists | undefined;
 
-export async function choose(kind: Kind): Promise<void> {
+export function choose(kind: Kind): void {
+  const fail = (error: unknown) => {
+    // The dialog would cover the message.
+    dialog.close();
+    notifyFailure(error, () => choose(kind));
+  };
   search.value = "";
   holder.replaceChildren(html("p", {}, "Loading ..."));
   dialog.showModal();
-  let shown = show(kind);
+  let shown = show(kind).catch(fail);
   search.oninput = () => {
-    shown = show(kind).catch(notify);
+    shown = show(kind).catch(fail);
   };
   search.onkeydown = (event) => {
     if (event.key !== "Enter") return;
     event.preventDefault();
     void shown.then(() => holder.querySelector("a")?.click());
   };
-  await shown;
 }
 
 async function show(kind: Kind): Promise<void> {

@@ -1,20 +1,21 @@
 // What stands below the picture: the sentence, the time line, the standing and the commonest actions.
 
-import { button, byId, html, patch, prose, set, write } from "./dom";
-import type { Frame, Send } from "./protocol";
+import { button, byId, type Child, html, patch, prose, set, write } from "./dom";
+import type { Frame, Narration, Send } from "./protocol";
 
-const HINT = "Click a node or a message. Drag a line to partition.";
+const HINT = matchMedia("(pointer: coarse)").matches
+  ? "Tap a node or a message to change the run."
+  : "Click a node or a message. Drag a line to partition.";
+const JUMP = "“Next” skips the routine work that follows.";
+/** A sentence with more letters gets a smaller font. */
+const LONG = 150;
 /** The most requests that get a button. A node's card has all. */
 const REQUESTS = 2;
 
 export function showControls(frame: Frame, send: Send): void {
-  const { narration, standing, cursor, last } = frame;
+  const { standing, cursor, last } = frame;
   const isViolated = standing.kind === "violated";
-  // When free play has calmed down, it waits for the user.
-  const told = frame.isEndless && narration?.isOld && !frame.canUndo ? undefined : narration?.text;
-  const sentence = isViolated ? standing.title : (told ?? (frame.lesson ? "" : HINT));
-  const tone = isViolated ? "bad" : narration?.isOld === false ? "" : "faint";
-  patch(byId("story"), html("span", { class: `${tone} ${sentence.length > 150 ? "long" : ""}` }, ...prose(sentence)));
+  patch(byId("story"), story(frame));
   write(
     set(byId("verdict"), {
       class: standing.kind === "open" ? "faint" : standing.kind,
@@ -39,8 +40,29 @@ export function showControls(frame: Frame, send: Send): void {
   showActions(frame, send);
 }
 
+function story({ narration, standing, isEndless, canUndo, lesson }: Frame): Child {
+  if (standing.kind === "violated") return html("span", { class: "bad" }, ...prose(standing.title));
+  // When free play has calmed down, it waits for the user.
+  const isCalm = isEndless && narration?.isOld && !canUndo;
+  if (narration && !isCalm) return told(narration);
+  return !lesson && html("span", { class: "faint" }, HINT);
+}
+
+/** Each sentence has its time, because the picture moves on while the sentence stays. */
+function told({ lines, isOld, announcesJump }: Narration): Element {
+  const sentences = lines.flatMap(([when, text], place) => [
+    html("span", { class: "faint" }, `${isOld && place === 0 ? "Earlier, " : ""}${when}: `),
+    ...prose(/[.?!]$/.test(text) ? `${text} ` : `${text}. `),
+  ]);
+  const whole = html("span", {}, ...sentences, announcesJump && html("span", { class: "faint" }, JUMP));
+  whole.classList.toggle("faint", isOld);
+  whole.classList.toggle("long", whole.textContent.length > LONG);
+  return whole;
+}
+
 /** A button stays while it has no use, so that the others do not move. */
-function showActions({ picture, requests, isEndless, canUndo, hasLeaders, lesson }: Frame, send: Send): void {
+function showActions(frame: Frame, send: Send): void {
+  const { picture, requests, isEndless, canUndo, hasLeaders, lesson, isAtEnd, canRunOn } = frame;
   const action = (id: string, text: string, isOn: boolean, act: () => void) =>
     button(text, () => isOn && act(), { id, "data-key": id, "aria-disabled": String(!isOn) });
   const { leader } = picture;
@@ -55,6 +77,7 @@ function showActions({ picture, requests, isEndless, canUndo, hasLeaders, lesson
     hasLeaders &&
       !lesson &&
       action("crash", "Crash the leader", leader !== null, () => send({ do: "crash", node: leader ?? 0 })),
+    isAtEnd && canRunOn && action("run-on", "Run on", true, () => send({ do: "run-on" })),
     canUndo && action("undo", "Undo", true, () => send({ do: "undo" })),
   );
 }

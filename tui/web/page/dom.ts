@@ -1,5 +1,7 @@
 // Helpers for the document. Text always becomes a text node, never markup.
 
+import { addressOf } from "./address";
+
 export type Child = Node | string | false | null | undefined;
 type Attributes = Record<string, string | number>;
 
@@ -53,9 +55,13 @@ export function download(name: string, content: BlobPart): void {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
+export function wordsOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** Shows a message over the page's content. An empty one hides it. */
 export function notify(message: unknown, ...offers: Child[]): void {
-  const text = message instanceof Error ? message.message : String(message);
+  const text = wordsOf(message);
   patch(
     byId("notice"),
     html("pre", {}, text),
@@ -65,9 +71,15 @@ export function notify(message: unknown, ...offers: Child[]): void {
   byId("notice").hidden = text === "";
 }
 
+/** A piece of code. It is a link if it is a command that the lab can run. */
+export function code(text: string): Element {
+  const href = addressOf(text);
+  return href ? html("a", { href }, html("code", {}, text)) : html("code", {}, text);
+}
+
 /** A text with code between backquotes. */
-export function prose(text: string, code = (piece: string): Child => html("code", {}, piece)): Child[] {
-  return text.split("`").map((piece, place) => (place % 2 ? code(piece) : piece));
+export function prose(text: string, ofCode = code): Child[] {
+  return text.split("`").map((piece, place) => (place % 2 ? ofCode(piece) : piece));
 }
 
 export function clip(text: string, most: number): string {

@@ -1,7 +1,7 @@
 // The title of what is open, and the dialog with its description and its rarer options.
 
-import { modes } from "./address";
-import { button, byId, form, html, notify, prose, write } from "./dom";
+import { modes, valuesOf } from "./address";
+import { button, byId, code, form, html, notify, prose, wordsOf, write } from "./dom";
 import type { About, Link, Settings } from "./protocol";
 import { type Change, changer, showSettings, withOverrides } from "./settings";
 
@@ -12,19 +12,25 @@ export function showHeading({ title, about, notice, settings }: About, link?: Li
   notify(notice ?? "");
   const change = link && settings && changer(settings, link);
   // An option of the command line becomes a button.
-  const code = (text: string) => {
-    const values = (option: string) =>
-      [...text.matchAll(new RegExp(`${option}\\s+(\\S+)`, "g"))].map(([, value]) => value ?? "");
-    if (!change || !/^(--(set|bug)\s+[^\s'"]+\s*)+$/.test(text)) return html("code", {}, text);
-    const [set, bug] = [values("--set"), values("--bug")];
-    const apply = () => change({ set: withOverrides(settings.set, set), bug: bug.length > 0 ? bug : settings.bugs });
+  const option = (text: string) => {
+    if (!change || !/^(--(set|bug)\s+[^\s'"]+\s*)+$/.test(text)) return code(text);
+    const set = valuesOf("--set", text);
+    const bug = valuesOf("--bug", text);
+    const apply = () =>
+      change({ set: withOverrides(settings.set, set), bug: bug.length > 0 ? bug : settings.bugs }).catch(showMistake);
     return button([...set, ...bug.map((id) => `bug ${id}`)].join(", "), apply, { class: "tag" });
   };
-  byId("about").replaceChildren(...about.split("\n\n").map((text) => html("p", {}, ...prose(text, code))));
-  for (const id of ["options", "settings", "numbers"]) byId(id).replaceChildren();
+  byId("about").replaceChildren(...about.split("\n\n").map((text) => html("p", {}, ...prose(text, option))));
+  for (const id of ["options", "mistake", "settings", "numbers"]) byId(id).replaceChildren();
   if (!change) return;
   byId("options").append(options(settings, change));
   showSettings(settings, change);
+}
+
+/** The dialog stays open, with the text that the user has typed. */
+function showMistake(error: unknown): void {
+  write(byId("mistake"), wordsOf(error));
+  byId("mistake").scrollIntoView({ block: "nearest" });
 }
 
 function options(settings: Settings, change: Change): Element {
@@ -33,7 +39,7 @@ function options(settings: Settings, change: Change): Element {
       .split("\n")
       .map((line) => line.trim())
       .filter(Boolean);
-    change({ seed: String(data.get("seed")).trim(), set, predict: data.has("predict") });
+    change({ seed: String(data.get("seed")).trim(), set, predict: data.has("predict") }).catch(showMistake);
   };
   const predict = html("input", { type: "checkbox", name: "predict" });
   predict.checked = modes().predict;

@@ -12,13 +12,18 @@ function focusNode(step: number): void {
   nodes.at(((focusedNode() ?? (step > 0 ? 0 : 1)) - 1 + step) % nodes.length)?.focus();
 }
 
+/** The buttons of a lesson stay in the document after that lesson is closed. */
+function ofLesson(id: string): HTMLElement | null {
+  return byId("lesson").hidden ? null : document.getElementById(id);
+}
+
 export function listenToKeys(player: Player): void {
   const keys: [names: string[], action: () => void][] = [
     [[" "], () => byId("play").click()],
     [["ArrowRight", "]"], () => byId("next").click()],
     [["ArrowLeft", "["], () => byId("back").click()],
-    [["PageDown"], () => (document.getElementById("go-on") ?? byId("next")).click()],
-    [["PageUp"], () => (document.getElementById("go-back") ?? byId("back")).click()],
+    [["PageDown"], () => (ofLesson("go-on") ?? byId("next")).click()],
+    [["PageUp"], () => (ofLesson("go-back") ?? byId("back")).click()],
     [["ArrowDown", "j"], () => player.takeOver({ do: "event", forward: true })],
     [["ArrowUp", "k"], () => player.takeOver({ do: "event", forward: false })],
     [["Home"], () => player.takeOver({ do: "go", to: "start" })],
@@ -28,7 +33,8 @@ export function listenToKeys(player: Player): void {
     [["i"], () => player.openMenu(focusedNode())],
     [["u"], () => player.takeOver({ do: "undo" })],
     [["?"], () => byId("explain").click()],
-    [["Enter"], () => document.getElementById("go-on")?.click()],
+    [["Enter"], () => (ofLesson("go-on") ?? byId("next")).click()],
+    [["+"], () => document.getElementById("run-on")?.click()],
   ];
   addEventListener("keydown", (event) => {
     const { key, target, ctrlKey, altKey, metaKey } = event;
@@ -44,6 +50,8 @@ export function listenToKeys(player: Player): void {
     const action = presses && isIn("[role=button]") ? press : keys.find(([names]) => names.includes(key))?.[1];
     if (!action) return;
     event.preventDefault();
+    // A held key must not run through the answers of a lesson.
+    if (event.repeat && ofLesson("go-on") && (key === "Enter" || key === "PageDown")) return;
     action();
   });
   // After a click, Space must pause, and not press that button again. `detail` is 0 if a key has pressed it.

@@ -4,16 +4,19 @@ import "@xterm/xterm/css/xterm.css";
 import "./style/base.css";
 import "./style/run.css";
 import "./style/figures.css";
+import "./style/phone.css";
 import "./style/work.css";
 import { type Address, type Fields, fragment, modes, read } from "./address";
 import { choose } from "./chooser";
 import { byId, html, notify, write } from "./dom";
-import { isBusy, request, Stopped, stop } from "./engine";
+import { isBusy, NotLoaded, notifyFailure, request, Stopped, script, stop } from "./engine";
 import { showHeading } from "./heading";
 import { listenToKeys } from "./keys";
+import { beginLesson } from "./lesson";
 import { Player } from "./player";
 import type { Link } from "./protocol";
 import { showNumbers } from "./settings";
+import { loadStudy } from "./storage";
 
 const FIRST: Link = { run: "raft/play", set: [], bug: [] };
 /** The milliseconds between two changes of the address. Browsers limit their rate. */
@@ -51,16 +54,23 @@ function showMode(): void {
 async function open(address: Address, isCurrent: () => boolean): Promise<void> {
   if ("assignment" in address) {
     const name = address.assignment;
-    const [{ openEditor }, assignment] = await Promise.all([import("./editor"), request("assignment", { name })]);
+    const [{ openEditor }, assignment] = await Promise.all([
+      script("The editor", import("./editor")),
+      request("assignment", { name }),
+    ]);
     if (!isCurrent()) return;
     showHeading({ title: assignment.title, about: "" });
     return openEditor(name, assignment, player);
   }
   if ("lesson" in address) {
-    const about = await request("lesson", { name: address.lesson, step: address.step });
+    const { name } = address.lesson;
+    const about = await request("lesson", { ...address.lesson, progress: loadStudy(name) });
     if (!isCurrent()) return;
     showHeading(about);
-    player.open(({ lesson }) => moved({ lesson: address.lesson, step: String((lesson?.step ?? 0) + 1) }), false);
+    beginLesson(name);
+    player.open(({ lesson, cursor, plan }) => {
+      moved({ lesson: name, step: String((lesson?.step ?? 0) + 1), at: String(cursor), plan });
+    }, false);
   } else {
     const { link } = address;
     let about = await request("run", { ...link, predict: mode.predict });
@@ -84,8 +94,15 @@ async function freeWorker(): Promise<void> {
   if (isBusy()) stop();
 }
 
-/** A link to the bare scenario, if the address asks for more. */
-function anyway({ run, scenario }: Link): Element | false {
+/** A link to the bare scenario or lesson, if the address asks for more. */
+function anyway(address: Address): Element | false {
+  if ("assignment" in address) return false;
+  if ("lesson" in address) {
+    const { name, step, plan } = address.lesson;
+    const href = fragment({ lesson: name, step: String(step + 1) });
+    return !!plan && html("a", { href }, "Open anyway, without the link's faults");
+  }
+  const { run, scenario } = address.link;
   const href = fragment({ run: run.split("@")[0], scenario });
   return href !== location.hash && !scenario && html("a", { href }, "Open anyway, with the scenario's own settings");
 }
@@ -98,18 +115,21 @@ async function follow(): Promise<void> {
   for (const dialog of document.querySelectorAll("dialog")) dialog.close();
   for (const id of ["work", "tools"]) byId(id).hidden = true;
   write(byId("title"), "Loading ...");
+  document.title = "Orrery";
+  notify("");
   try {
     await freeWorker();
     if (number === visit) await open(address, () => number === visit);
   } catch (error) {
     if (number !== visit || error instanceof Stopped) return;
     write(byId("title"), "This does not open");
-    notify(error, "link" in address && anyway(address.link));
+    if (error instanceof NotLoaded) notifyFailure(error, follow);
+    else notify(error, anyway(address));
   }
 }
 
 for (const kind of ["run", "lesson", "assignment"] as const) {
-  byId(`choose-${kind}`).onclick = () => choose(kind).catch(notify);
+  byId(`choose-${kind}`).onclick = () => choose(kind);
 }
 for (const dialog of document.querySelectorAll("dialog")) {
   dialog.onclick = ({ target }) => {

@@ -4,7 +4,7 @@ import { Card, type Selection } from "./card";
 import { Clock } from "./clock";
 import { showControls } from "./controls";
 import { byId, duration, notify, write } from "./dom";
-import { request, Stopped } from "./engine";
+import { notifyFailure, request, Stopped, script } from "./engine";
 import { showLesson } from "./lesson";
 import type { Frame, Input } from "./protocol";
 import { showDiagram } from "./stage/diagram";
@@ -42,12 +42,18 @@ export class Player {
   constructor() {
     const scrubber = byId<HTMLInputElement>("scrubber");
     scrubber.oninput = () => this.takeOver({ do: "go", to: scrubber.value });
-    byId("play").onclick = () => this.play(!this.isPlaying);
+    byId("play").onclick = () => {
+      if (this.frame?.isDebuggerPlaying) this.send({ do: "halt" });
+      else this.play(!this.isPlaying);
+    };
     byId("back").onclick = () => this.takeOver({ do: "landmark", forward: false });
     byId("next").onclick = () => this.takeOver({ do: "landmark", forward: true });
     byId("verdict").onclick = () => this.select({ kind: "standing" });
-    byId("show-diagram").onclick = () => this.toggle("diagram");
-    byId("show-debugger").onclick = () => this.toggleDebugger().catch(notify);
+    byId("show-diagram").onclick = () => {
+      if (this.toggle("diagram")) byId("diagram").scrollIntoView({ block: "nearest" });
+    };
+    byId("show-debugger").onclick = () =>
+      this.toggleDebugger().catch((error) => notifyFailure(error, () => location.reload()));
     new ResizeObserver(() => this.send()).observe(byId("drawing"));
     const animate = (now: number) => {
       this.animate(now);
@@ -74,7 +80,7 @@ export class Player {
   select(selection: Selection | null): void {
     const question = this.frame?.lesson?.question;
     if (selection?.kind === "node" && question?.kind === "node" && !question.result) {
-      this.takeOver({ do: "answer", given: { node: selection.id } });
+      this.takeOver({ do: "answer", reply: { node: selection.id } });
       return;
     }
     if (selection?.kind === "message" || selection?.kind === "menu") this.play(false);
@@ -103,8 +109,11 @@ export class Player {
   }
 
   private async toggleDebugger(): Promise<void> {
-    const { Screen } = await import("./terminal");
-    if (!this.toggle("debugger")) return byId("show-debugger").focus();
+    const { Screen } = await script("The debugger", import("./terminal"));
+    if (!this.toggle("debugger")) {
+      this.send({ do: "halt" });
+      return byId("show-debugger").focus();
+    }
     this.screen ??= new Screen(byId("terminal"), (...inputs) => this.takeOver(...inputs));
     this.screen.focus();
     byId("debugger").scrollIntoView({ block: "nearest" });
@@ -114,7 +123,12 @@ export class Player {
     if (isOn && this.frame?.isAtEnd && !this.frame.isEndless) this.send({ do: "go", to: "start" });
     this.isStale ||= isOn !== this.isPlaying;
     [this.isPlaying, this.clock.rest] = [isOn, 0];
-    write(byId("play"), isOn ? "Pause" : "Play");
+    this.showPlaying();
+  }
+
+  /** The debugger can play the run too. */
+  private showPlaying(): void {
+    write(byId("play"), this.isPlaying || this.frame?.isDebuggerPlaying ? "Pause" : "Play");
   }
 
   private send(...inputs: Input[]): void {
@@ -175,31 +189,40 @@ export class Player {
     write(byId("where"), duration(this.clock.time));
   }
 
+  private setClock(frame: Frame, inputs: Input[]): void {
+    if (frame.cursor === this.frame?.cursor && frame.plan === this.frame.plan) return;
+    const isTold = frame.narration?.event === frame.cursor;
+    const hasPlayed = this.isPlaying && inputs.at(-1)?.do === "play" && !frame.hasStopped && !isTold;
+    this.clock.time = hasPlayed ? Math.max(frame.time, Math.min(this.clock.time, frame.next ?? 0)) : frame.time;
+    // The same sentence about another node needs no time to read.
+    const [now, before] = [frame, this.frame].map((one) =>
+      one?.narration?.lines.at(-1)?.[1].replace(/^Each of .*?(and n\d+|nodes)|n?\d+/g, ""),
+    );
+    if (isTold && now !== before) this.clock.rest = READING;
+  }
+
   private show(frame: Frame, inputs: Input[], listener: Listener): void {
-    if (frame.cursor !== this.frame?.cursor || frame.plan !== this.frame.plan) {
-      const isTold = frame.narration?.event === frame.cursor;
-      const hasPlayed = this.isPlaying && inputs.at(-1)?.do === "play" && !frame.hasStopped && !isTold;
-      this.clock.time = hasPlayed ? Math.max(frame.time, Math.min(this.clock.time, frame.next ?? 0)) : frame.time;
-      // The same sentence about another node needs no time to read.
-      const [now, before] = [frame, this.frame].map((one) =>
-        one?.narration?.text.replace(/^Each of .*?(and n\d+|nodes)|n?\d+/g, ""),
-      );
-      if (isTold && now !== before) this.clock.rest = READING;
-    }
+    const focused = byId("stage").querySelector<HTMLElement | SVGElement>(":focus");
+    this.setClock(frame, inputs);
     this.frame = frame;
     if (frame.hasStopped) this.play(false);
+    this.showPlaying();
     // The figures come last, because they fill the room that is left.
     byId("run").hidden = false;
     listener(frame);
     showLesson(frame, (input) => this.takeOver(input));
     showControls(frame, (input) => this.send(input));
     byId("scene").className = frame.picture.layout;
-    if (frame.diagram) showDiagram(frame.diagram, frame.picture.nodes.length, (input) => this.takeOver(input));
-    else showSide(frame);
     // A frame that was asked for before the last input does not have the card's content yet.
     if (!this.isStale) this.card.show(frame);
+    if (frame.diagram) showDiagram(frame.diagram, frame.picture.nodes.length, (input) => this.takeOver(input));
+    else showSide(frame);
     this.picture.show(frame, this.card.selection);
     this.showTime();
+    // An action can remove its own button, as "Heal" does. The next Tab would then begin at the top of the page.
+    if (focused && document.activeElement === document.body) {
+      (focused.isConnected ? focused : byId("picture")).focus({ preventScroll: true });
+    }
     if (frame.screen) this.screen?.show(frame.screen, frame.hasMouse);
     if (frame.problem) notify(frame.problem);
     if (frame.copied) navigator.clipboard?.writeText(frame.copied).catch(() => notify(frame.copied));

@@ -12,6 +12,7 @@ import json
 import linecache
 import os
 import sys
+import time
 import traceback
 from pathlib import Path
 from types import ModuleType
@@ -19,9 +20,22 @@ from typing import Any, NoReturn
 
 FOLDERS = ("/work/", "/files/")
 ENTROPY = os.urandom
+REAL_CLOCK = time.monotonic
 sys.dont_write_bytecode = True
 os.environ["PYTHONBREAKPOINT"] = "0"
 sys.stdout = sys.stderr  # Both libraries keep standard output for their answers.
+
+
+def sleep(seconds: float) -> None:
+    """Waits as `time.sleep` does. Pyodide's own function cannot be interrupted when the handler's time is over."""
+    if seconds < 0:
+        raise ValueError("sleep length must be non-negative")
+    end = REAL_CLOCK() + seconds
+    while REAL_CLOCK() < end:
+        pass
+
+
+time.sleep = sleep  # type: ignore[assignment]
 
 
 class Waiting(BaseException):

@@ -12,6 +12,15 @@ export interface Link {
   predict?: boolean;
 }
 
+/** The parameters of an address that names a lesson. */
+export interface LessonLink {
+  name: string;
+  /** From 0. */
+  step: number;
+  plan?: string | undefined;
+  at?: number | undefined;
+}
+
 export interface Entry {
   kind: "lesson" | "play" | "story" | "more" | "assignment";
   name: string;
@@ -50,13 +59,20 @@ export interface About {
   settings?: Settings;
 }
 
-export type Answer = { node: number } | { choice: number } | { number: number };
+export type Reply = "shown" | { node: number } | { choice: number } | { number: number };
+
+/** How far a student has come in a lesson. */
+export interface Progress {
+  /** One for each step. */
+  replies: (Reply | null)[];
+  hints: number;
+}
 
 export type Input =
   | { do: "key"; key: string }
   | { do: "paste"; text: string }
   | { do: "mouse"; x: number; y: number; button: number }
-  | { do: "tick" | "undo" | "hint" }
+  | { do: "tick" | "halt" | "run-on" | "undo" | "hint" }
   | { do: "go"; to: string }
   | { do: "play"; nanos: number }
   | { do: "landmark" | "event"; forward: boolean }
@@ -70,7 +86,7 @@ export type Input =
   | { do: "menu"; node: number | null }
   | { do: "choose"; entry: number | null }
   | { do: "step"; to: number }
-  | { do: "answer"; given: Answer | null };
+  | { do: "answer"; reply: Reply };
 
 export type Send = (input: Input) => void;
 /** A tone is a class of `style/base.css`. */
@@ -188,6 +204,7 @@ export interface DiagramEvent {
 }
 
 export interface Lesson {
+  progress: Progress;
   step: number;
   steps: number;
   text: string[];
@@ -206,12 +223,23 @@ export interface Lesson {
     } | null;
   } | null;
   task: {
-    score: [right: number, all: number];
+    score: [right: number, answered: number];
+    /** The number of questions that were skipped, or whose answer was only shown. */
+    unanswered: number;
     hints: string[];
     hasHint: boolean;
     notYet: string | null;
     done: { event: number | null; why: string[]; source: string } | null;
   } | null;
+}
+
+export interface Narration {
+  /** Null unless it is a headline, at which playing rests. */
+  event: number | null;
+  lines: [when: string, text: string][];
+  isOld: boolean;
+  /** Whether the next step skips routine work. */
+  announcesJump: boolean;
 }
 
 export interface Standing {
@@ -253,7 +281,7 @@ export interface Frame {
   history: string[];
   /** Null if the run has no clients. */
   requests: Offer[] | null;
-  narration: { event: number | null; text: string; isOld: boolean } | null;
+  narration: Narration | null;
   standing: Standing;
   /** The bars of each track, from one event to another. */
   timeline: { from: number; until: number; tone: string; title: string }[][];
@@ -265,12 +293,14 @@ export interface Frame {
   /** The time of the next event that changes the picture. */
   wake: number | null;
   isAtEnd: boolean;
+  canRunOn: boolean;
   isEndless: boolean;
   hasLeaders: boolean;
   outcome: Outcome | null;
   plan: string | null;
   canUndo: boolean;
   needsTicks: boolean;
+  isDebuggerPlaying: boolean;
   hasMouse: boolean;
   hasStopped: boolean;
   isClosed: boolean;
@@ -330,7 +360,8 @@ export interface Requests {
   search: [{ query: string }, Entry[]];
   measure: [object, Outcome | null];
   run: [Link, About];
-  lesson: [{ name: string; step: number }, About];
+  check: [Link, null];
+  lesson: [LessonLink & { progress: Progress | undefined }, About];
   show: [{ inputs: Input[] } & Wanted, Frame];
   assignment: [{ name: string }, Assignment];
   test: [Work, Results];
@@ -338,11 +369,15 @@ export interface Requests {
   "hand-in": [Work, string];
 }
 
-/** What the worker tells the page. Each request ends with one of the first three. */
+/** What the worker tells the page. Each request ends with one of the first four. */
 export type Report =
   | { do: "reply"; value: unknown }
   | { do: "refuse"; problem: string }
   | { do: "panic"; text: string }
+  | { do: "not-loaded"; what: string }
+  // A handler of Python begins, and may take so long. `returned` follows when it has ended.
+  | { do: "handling"; millis: number }
+  | { do: "returned" }
   | { do: "progress"; text: string }
   | { do: "download"; name: string; text: string };
 

@@ -1,6 +1,7 @@
 // Runs the processes of the module in Pyodide.
 
 import type * as Pyodide from "pyodide";
+import { watchingDownloads } from "./fetching";
 import processes from "./processes.py";
 import type { PythonCall } from "./protocol";
 
@@ -14,8 +15,9 @@ const SIGINT = 2;
 export async function loadPython(): Promise<Python> {
   const folder = new URL("pyodide/", location.href).href;
   const { loadPyodide }: typeof Pyodide = await import(`${folder}pyodide.mjs`);
-  const pyodide = await loadPyodide({ indexURL: folder, env: { PYTHONHASHSEED: "0" } });
+  const pyodide = await watchingDownloads(() => loadPyodide({ indexURL: folder, env: { PYTHONHASHSEED: "0" } }));
   let [output, log, deadline] = ["", "", Number.POSITIVE_INFINITY];
+  let isInterrupted = false;
   const collecting = (add: (text: string) => void) => {
     const decoder = new TextDecoder();
     return {
@@ -41,6 +43,7 @@ export async function loadPython(): Promise<Python> {
       if (performance.now() < deadline) return 0;
       // The interrupted program needs time to unwind.
       deadline = performance.now() + 1000;
+      isInterrupted = true;
       return SIGINT;
     },
     set() {},
@@ -61,6 +64,7 @@ export async function loadPython(): Promise<Python> {
         return end(call.process);
       case "exchange": {
         [output, log, deadline] = ["", "", performance.now() + call.millis];
+        isInterrupted = false;
         let exit: number | undefined;
         try {
           exit = exchange(call.process, call.lines);
@@ -69,7 +73,8 @@ export async function loadPython(): Promise<Python> {
           if (!String(error).includes("KeyboardInterrupt")) throw error;
         }
         deadline = Number.POSITIVE_INFINITY;
-        return [output, log, exit ?? null];
+        // A handler can catch the interruption and answer after all. That answer is too late.
+        return [isInterrupted ? "" : output, log, exit ?? null];
       }
     }
   };

@@ -1,12 +1,12 @@
 // The settings of a run, beside the numbers that they change.
 
-import { type Fields, fragment, modes } from "./address";
-import { byId, html, patch } from "./dom";
+import { type Fields, fragment, modes, read } from "./address";
+import { byId, html, notify, patch } from "./dom";
 import { request } from "./engine";
 import type { Link, Outcome, Setting, Settings } from "./protocol";
 
-/** Opens the run with other fields. `was` names what they replace. */
-export type Change = (fields: Fields, was?: string) => void;
+/** Opens the run with other fields. `was` names what they replace. If the fields are wrong, it is rejected, and the run stays. */
+export type Change = (fields: Fields, was?: string) => Promise<void>;
 
 /** The run before the last change, and the address that the change led to. */
 let before: { address: string; was: string; outcome: Outcome | null; focus: string | undefined } | undefined;
@@ -20,18 +20,31 @@ export function changer({ name, seed, set, bugs }: Settings, { scenario }: Link)
   if (before?.address !== location.hash) before = undefined;
   return async (fields, was = "before") => {
     const focus = document.activeElement?.id;
+    const hash = fragment({ run: name, seed, set, bug: bugs, scenario, ...modes(), ...fields });
+    const address = read(hash);
+    if (address && "link" in address) await request("check", address.link);
     const outcome = await request("measure", {}).catch(() => undefined);
     // The user has opened something else meanwhile.
     if (outcome === undefined && byId("run").hidden) return;
-    location.hash = fragment({ run: name, seed, set, bug: bugs, scenario, ...modes(), ...fields });
+    location.hash = hash;
     before = { address: location.hash, was, outcome: outcome ?? null, focus };
   };
 }
 
-function menu(id: string, label: string, texts: string[], current: number, chosen: (place: number) => void): Element {
+function menu(
+  id: string,
+  label: string,
+  texts: string[],
+  current: number,
+  chosen: (place: number) => Promise<void>,
+): Element {
   const select = html("select", { id }, ...texts.map((text) => html("option", {}, text)));
   select.selectedIndex = current;
-  select.onchange = () => chosen(select.selectedIndex);
+  select.onchange = () =>
+    chosen(select.selectedIndex).catch((error) => {
+      select.selectedIndex = current;
+      notify(error);
+    });
   return html("label", {}, label, select);
 }
 

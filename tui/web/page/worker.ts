@@ -1,5 +1,6 @@
 // Runs the module off the page's thread, so that no run can freeze the page.
 
+import { fetchWhole } from "./fetching";
 import type { PythonCall, Report, Requests } from "./protocol";
 import { loadPython, type Python } from "./python";
 
@@ -16,9 +17,15 @@ function answer(call: Call): unknown {
       return request;
     case "write":
     case "start":
-    case "exchange":
     case "end":
       return python?.(call);
+    case "exchange": {
+      // Some code cannot be interrupted from within the worker. The page then ends the worker.
+      answer({ do: "handling", millis: call.millis });
+      const result = python?.(call);
+      answer({ do: "returned" });
+      return result;
+    }
     default:
       hasPanicked ||= call.do === "panic";
       return postMessage(call);
@@ -27,9 +34,7 @@ function answer(call: Call): unknown {
 
 /** The module is stored compressed, because a plain file server compresses nothing. */
 async function download(): Promise<ArrayBuffer> {
-  const response = await fetch("lab.wasm.gz");
-  if (!response.ok) throw new Error(`lab.wasm.gz did not load: ${response.status} ${response.statusText}`);
-  const bytes = await response.arrayBuffer();
+  const bytes = await (await fetchWhole("lab.wasm.gz")).arrayBuffer();
   // Some servers let the browser unpack it.
   if (new Uint8Array(bytes)[0] !== 0x1f) return bytes;
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
@@ -53,15 +58,26 @@ async function start(): Promise<() => void> {
   return exported.serve;
 }
 
-const started = start();
+/** Returns nothing if the part has not loaded. The page then ends this worker. */
+function loaded<Part>(what: string, loading: Promise<Part>): Promise<Part | undefined> {
+  return loading.catch((error) => {
+    console.error(error);
+    answer({ do: "not-loaded", what });
+    return undefined;
+  });
+}
+
+const started = loaded("The simulator", start());
 let queue = Promise.resolve();
 
 async function serve(next: Request): Promise<void> {
   try {
     const run = await started;
+    if (!run) return;
     if (!python && (next.do === "test" || next.do === "debug")) {
       answer({ do: "progress", text: "" });
-      python = await loadPython();
+      python = await loaded("Python", loadPython());
+      if (!python) return;
     }
     request = next;
     run();

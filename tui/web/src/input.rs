@@ -1,9 +1,9 @@
 //! What the user did in the page. Nodes are numbers from 1.
 
 use orrery::internal::harness::play::Request;
-use orrery::internal::scenarios::lesson::Answer;
 use orrery::internal::sim::plan::{Action, Cut, Target};
 use orrery::internal::sim::{Duration, NodeId};
+use orrery::internal::ui::lesson::Reply;
 use orrery::internal::ui::model::Model;
 use serde::Deserialize;
 use serde_json::Value as Json;
@@ -39,6 +39,9 @@ pub(crate) enum Input {
     Event {
         forward: bool,
     },
+    /// Stops the debugger if it plays.
+    Halt,
+    RunOn,
     Undo,
     Heal {
         cut: Option<usize>,
@@ -53,30 +56,11 @@ pub(crate) enum Input {
         to: usize,
     },
     Answer {
-        given: Option<Given>,
+        reply: Reply,
     },
     Hint,
     #[serde(untagged)]
     Change(Change),
-}
-
-/// An answer to a lesson's question.
-#[derive(Clone, Copy, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub(crate) enum Given {
-    Node(u32),
-    Choice(usize),
-    Number(u64),
-}
-
-impl From<Given> for Answer {
-    fn from(given: Given) -> Self {
-        match given {
-            Given::Node(node) => Self::Node(NodeId(node)),
-            Given::Choice(place) => Self::Choice(place),
-            Given::Number(number) => Self::Number(number),
-        }
-    }
 }
 
 /// An intervention.

@@ -3,7 +3,6 @@
 use std::cell::LazyCell;
 
 use orrery::internal::harness::Registry;
-use orrery::internal::scenarios::lesson::Lesson;
 use orrery::internal::scenarios::topics::{Entry, Index};
 use orrery::internal::scenarios::{Catalogue, registry};
 use orrery::internal::ui::Place;
@@ -11,7 +10,7 @@ use orrery_course::Assignment;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::link::Link;
+use crate::link::{LessonLink, Link};
 use crate::travel::go_to;
 use crate::viewer::{Viewer, Wanted};
 use crate::work::Work;
@@ -23,11 +22,9 @@ pub(crate) enum Request {
     List,
     /// Opens the run of a link.
     Run(Link),
-    Lesson {
-        name: String,
-        #[serde(default)]
-        step: usize,
-    },
+    /// Refuses a link that would not open. The open run stays.
+    Check(Link),
+    Lesson(LessonLink),
     /// Passes input to the open run, and describes it.
     Show(Wanted),
     /// Gives the outcome of the open scenario without interventions.
@@ -76,6 +73,11 @@ impl Lab {
             Request::Show(wanted) => {
                 return self.viewer.as_mut().ok_or("no run is open")?.show(wanted, registry);
             }
+            Request::Check(link) => {
+                let run = link.resolve(registry)?;
+                run.subject.begin(&run.case).map_err(|error| error.to_string())?;
+                return Ok(Json::Null);
+            }
             Request::Measure => {
                 let run = self.viewer.as_ref().and_then(|viewer| viewer.run.as_ref());
                 return run.ok_or("no run is open")?.measure();
@@ -103,11 +105,10 @@ impl Lab {
                 go_to(model, Place::Violation).or_else(|_| go_to(model, Place::End))?;
                 (viewer, about)
             }
-            Request::Lesson { name, step } => {
-                let lesson = Lesson::load(&name).map_err(|errors| errors.plain())?;
-                let about = json!({"title": lesson.title, "about": lesson.idea});
-                let lesson = lesson.prepare(registry, &Catalogue::builtin());
-                (Viewer::of_lesson(lesson.map_err(|errors| errors.plain())?, step)?, about)
+            Request::Lesson(link) => {
+                let lesson = link.resolve(registry)?;
+                let about = json!({"title": lesson.lesson.title, "about": lesson.lesson.idea});
+                (Viewer::of_lesson(lesson, &link, registry)?, about)
             }
         };
         self.viewer = Some(viewer);

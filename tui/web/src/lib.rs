@@ -9,6 +9,8 @@
 #![expect(clippy::disallowed_macros, reason = "the lab lasts from one request to the next")]
 
 mod boundary;
+mod changes;
+mod headline;
 mod input;
 mod lab;
 mod link;

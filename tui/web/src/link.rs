@@ -5,11 +5,13 @@ use std::sync::LazyLock;
 use orrery::internal::harness::standing::Standing;
 use orrery::internal::harness::{Case, Registry, Session, Subject};
 use orrery::internal::scenarios::internal::{Expansion, expand, for_stored_overrides};
-use orrery::internal::scenarios::lesson::Lesson;
+use orrery::internal::scenarios::lesson::{Lesson, Prepared};
 use orrery::internal::scenarios::{
     Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError,
 };
+use orrery::internal::sim::plan::Item;
 use orrery::internal::ui::Place;
+use orrery::internal::ui::lesson::Progress;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -87,6 +89,45 @@ impl Link {
     }
 }
 
+/// The parameters of an address that names a lesson, with what the browser has stored about that lesson.
+#[derive(Deserialize)]
+pub(crate) struct LessonLink {
+    name: String,
+    #[serde(default)]
+    pub(crate) step: usize,
+    /// The text of a plan file.
+    plan: Option<String>,
+    /// The event of the cursor.
+    pub(crate) at: Option<u64>,
+    #[serde(default)]
+    progress: Json,
+}
+
+impl LessonLink {
+    pub(crate) fn resolve(&self, registry: &Registry) -> Result<Prepared, String> {
+        let lesson = Lesson::load(&self.name).map_err(|errors| errors.plain())?;
+        lesson.prepare(registry, &Catalogue::builtin()).map_err(|errors| errors.plain())
+    }
+
+    /// A lesson also opens if its stored progress is damaged.
+    pub(crate) fn progress(&self) -> Progress {
+        Progress::deserialize(&self.progress).unwrap_or_default()
+    }
+
+    /// The interventions of its plan.
+    pub(crate) fn changes(
+        &self,
+        lesson: &Prepared,
+        registry: &Registry,
+    ) -> Result<Vec<Item<Json>>, String> {
+        let Some(text) = &self.plan else { return Ok(vec![]) };
+        let plan = PlanFile::from_text(PLAN, text).map_err(|errors| errors.plain())?;
+        lesson
+            .interventions_of(plan, registry, &Catalogue::builtin())
+            .map_err(|errors| errors.plain())
+    }
+}
+
 /// A run that is ready to open.
 pub(crate) struct Run {
     pub(crate) subject: Subject,
@@ -121,7 +162,7 @@ impl Run {
         json!({
             "verdict": report.verdict.to_string(),
             "digest": report.digest,
-            "standing": crate::panels::standing(&Standing::of(session)),
+            "standing": crate::panels::standing(&Standing::of(session), session),
             "numbers": self.unplanned.0.numbers(&self.subject, &self.case, report),
         })
     }
@@ -132,7 +173,12 @@ impl Run {
         if scenario.play(overrides).is_some() {
             return Ok(Json::Null);
         }
-        let case = Case { interventions: vec![], only_interventions: false, ..self.case.clone() };
+        let case = Case {
+            interventions: vec![],
+            only_interventions: false,
+            runs_until: None,
+            ..self.case.clone()
+        };
         let mut session = self.subject.begin(&case).map_err(|error| error.to_string())?;
         session.complete();
         Ok(self.outcome(&*session))

@@ -1,20 +1,18 @@
-//! Describes what stands around the picture: sentence, standing, time line, curve, card and menu.
+//! Describes what stands around the picture: standing, time line, curve, card and menu.
 
 use std::collections::BTreeSet;
 
 use orrery::internal::export::page;
-use orrery::internal::harness::MarkKind;
 use orrery::internal::harness::figure::Figure;
 use orrery::internal::harness::figure::chart::{scaled, seconds};
-use orrery::internal::harness::marks::FaultWord;
 use orrery::internal::harness::play::Request;
 use orrery::internal::harness::session::OperationView;
 use orrery::internal::harness::standing::Standing;
 use orrery::internal::harness::timeline::{Track, TrackKind};
+use orrery::internal::harness::{Session, why, words};
 use orrery::internal::sim::figure::Tone;
-use orrery::internal::sim::plan::{ActionKind, Item};
+use orrery::internal::sim::plan::Item;
 use orrery::internal::sim::{NodeId, Value};
-use orrery::internal::ui::Sentence;
 use orrery::internal::ui::menu::Then;
 use orrery::internal::ui::model::Model;
 use serde_json::{Value as Json, json};
@@ -25,46 +23,6 @@ use crate::{picture, tones};
 const SLICES: u16 = 100;
 /// The most requests that are offered, and the most operations that are listed.
 const FEW: usize = 4;
-/// The number of events after which a sentence is dimmed.
-const FRESH: u64 = 50;
-
-/// The last line of the report, or else the last narration.
-pub(crate) fn headline(model: &Model) -> Option<Json> {
-    if !model.follows_report() {
-        return narration(model);
-    }
-    let (event, _) = model.last_sentence()?;
-    let words = |sentence: &Sentence| match sentence.cause.as_str() {
-        "" => format!("{}: {}.", sentence.when, sentence.text),
-        cause => format!("{}: {}: {cause}.", sentence.when, sentence.text),
-    };
-    let text = model.sentences_at(event).iter().map(words).collect::<Vec<_>>().join(" ");
-    Some(json!({"event": event, "text": text, "isOld": event + FRESH < model.cursor()}))
-}
-
-/// A later fault or change of role takes the place of a narration, because it may have made it false.
-fn narration(model: &Model) -> Option<Json> {
-    let event = model.index().landmark_before(model.cursor() + 1)?;
-    let told = model.index().narrated_by(model.cursor());
-    let fault = if let MarkKind::Fault(word) = model.mark(event)?.kind { Some(word) } else { None };
-    let is_news = fault.is_some_and(|word| word.traits().is_told)
-        || !model.interventions().is_empty()
-        || event == model.cursor() && !model.follows_picture;
-    let row = model.row(told.filter(|_| !is_news).unwrap_or(event))?;
-    let is_told = !row.narration.is_empty();
-    let text = match (fault.and_then(FaultWord::kind), row.node, &row.new_role) {
-        _ if is_told => model.sentence(row.number)?,
-        (Some(ActionKind::Request), ..) => "A client has a new request".into(),
-        (Some(ActionKind::Fire), Some(node), _) => format!("A timer of {node} fires early"),
-        (Some(ActionKind::Heal), ..) => format!("Repair: {}", row.title),
-        (Some(_), ..) if model.is_by_hand(event) => format!("Your change: {}", row.title),
-        (Some(_), ..) => format!("The scenario's plan: {}", row.title),
-        (None, Some(node), Some(role)) => format!("{node} is now {role}"),
-        _ => row.title.clone(),
-    };
-    let is_stale = row.number < event || row.number + FRESH < model.cursor();
-    Some(json!({"event": is_told.then_some(row.number), "text": text, "isOld": is_stale}))
-}
 
 /// The standing at the cursor. The end of a run shows only once it is reached, or if an intervention has stalled it.
 pub(crate) fn standing_here(model: &Model) -> Json {
@@ -78,15 +36,21 @@ pub(crate) fn standing_here(model: &Model) -> Json {
         _ => false,
     };
     if model.is_free_play() || is_over || is_reached {
-        return standing(&whole);
+        return standing(&whole, model.session());
     }
     json!({"kind": "open", "title": "No violation found", "why": ["The verdict comes at the end of the run."]})
 }
 
-pub(crate) fn standing(standing: &Standing) -> Json {
+pub(crate) fn standing(standing: &Standing, session: &dyn Session) -> Json {
     let why = match standing {
         Standing::Violated(failure) => {
-            [failure.plain_facts(), std::slice::from_ref(&failure.source)].concat()
+            let mut lines = timed_facts(session);
+            // In free play, only the standing at the cursor knows the violation.
+            if lines.is_empty() {
+                lines = failure.plain_facts().to_vec();
+            }
+            lines.push(failure.source.clone());
+            lines
         }
         Standing::Safe => vec!["No checked property is violated.".into()],
         Standing::Unknown => {
@@ -95,6 +59,17 @@ pub(crate) fn standing(standing: &Standing) -> Json {
         other => vec![other.reason()],
     };
     json!({"kind": standing.word(), "title": standing.headline(), "why": why})
+}
+
+/// The facts of the violation, each with its time in place of the number of its event.
+fn timed_facts(session: &dyn Session) -> Vec<String> {
+    let timed = |(text, event): (String, Option<u64>)| match event
+        .and_then(|event| session.mark_of(event))
+    {
+        Some(mark) => format!("{}: {text}", words::seconds(mark.time)),
+        None => text,
+    };
+    why::facts(session).into_iter().map(timed).collect()
 }
 
 /// The bars of each track of the timeline, with their events up to `last`.

@@ -58,6 +58,14 @@ pub(crate) fn describe(model: &Model, figure: &Figure, traffic: &Traffic) -> Jso
     })
 }
 
+/// How the page arranges the nodes.
+///
+/// | layout | when | what it draws |
+/// |---|---|---|
+/// | ring | a sketch calls `on_ring` | nodes and keys in the order of their ids, and the hops of a lookup |
+/// | tiers | a sketch calls `tier` | a column for each tier or region, with queues |
+/// | grid | more than 12 nodes with a `dot`, or more than 32 nodes | a colour for each state, their counts, and a curve |
+/// | circle | otherwise | the sketches' edges, or the links that the last 1,000 events have used |
 fn layout(figure: &Figure) -> &'static str {
     let any = |has: fn(&Sketch) -> bool| figure.nodes.iter().any(|node| has(&node.sketch));
     match figure.nodes.len() {

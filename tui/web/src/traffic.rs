@@ -174,10 +174,14 @@ impl Traffic {
             };
             let lost = row.sent.iter().filter(|sent| sent.is_lost).map(|sent| sent.message.to.0);
             let is_down = |id: &u32| model.index().lane(NodeId(*id), row.number) == Lane::Down;
+            let text = match model.session().fault(row.number) {
+                Some(fault) => fault.sentence(),
+                None => row.payload.as_ref().unwrap_or(&row.title).clone(),
+            };
             Some(json!({
                 "number": row.number,
                 "node": row.node.map(|node| node.0),
-                "text": row.payload.as_ref().unwrap_or(&row.title),
+                "text": text,
                 "label": label.map(|label| [label, tones::of_event(mark)]),
                 "arrow": arrow,
                 "lost": lost.collect::<Vec<_>>(),

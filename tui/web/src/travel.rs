@@ -9,9 +9,8 @@ use crate::traffic::rows;
 
 /// The number of events to make at a time before a place is reached.
 const BIT: u64 = 4_096;
-/// The most events that are searched for the end of a silence, and for the next landmark.
+/// The most events that are searched for the end of a silence.
 const SILENCE: u64 = 256;
-const SEARCH: u64 = 20_000;
 
 /// Makes events while `is_wanted`, but none more if the future is hidden.
 fn make_while(model: &mut Model, mut is_wanted: impl FnMut(&Model) -> bool) {
@@ -35,22 +34,32 @@ pub(crate) fn step(model: &mut Model, is_forward: bool) {
     model.go(event);
 }
 
-/// Goes to the next or previous landmark. Without a next one, free play goes on to the next message.
+/// Goes where Enter goes in the debugger, or one such step back. Without a next headline, free play goes on to the next message.
 pub(crate) fn leap(model: &mut Model, is_forward: bool) {
-    let limit = model.cursor() + if model.is_free_play() { SILENCE } else { SEARCH };
-    make_while(model, |model| is_forward && model.landmark(true).is_none() && model.last() < limit);
-    match model.landmark(is_forward) {
-        Some(event) => model.go(event),
-        None if is_forward => {
-            let next = wake(model).filter(|_| model.is_free_play());
-            model.go(next.unwrap_or(model.last()));
-        }
-        None => {
-            let here = model.cursor();
-            model.go_to_started();
-            model.go(model.cursor().min(here));
-        }
+    halt(model);
+    if !is_forward {
+        return model.previous_sentence();
     }
+    if !model.next_sentence() {
+        let next = if model.is_free_play() { wake(model) } else { None };
+        model.go(next.unwrap_or(model.last()));
+    }
+}
+
+/// Stops the debugger if it plays. Going to the cursor ends the flight of its messages.
+pub(crate) fn halt(model: &mut Model) {
+    model.play.is_on = false;
+    model.go(model.cursor());
+}
+
+/// Lets the run go on beyond its end.
+pub(crate) fn run_on(model: &mut Model) -> Result<(), String> {
+    let before = model.branches.here().id();
+    model.run_past_end();
+    if model.branches.here().id() == before {
+        return Err("Nothing more happens by itself. Click a node to change the run.".into());
+    }
+    Ok(())
 }
 
 /// The next event that changes the picture.
@@ -72,15 +81,7 @@ pub(crate) fn play_to(model: &mut Model, time: SimTime) -> bool {
     make_while(model, |model| model.end() <= time && model.last() < here + SILENCE);
     let target = model.session().last_by(time).max(here + 1);
     let target = target.min(model.watches.known_to().max(here));
-    let follows_report = model.follows_report();
-    let is_told = |event: &u64| {
-        if follows_report {
-            model.is_told(*event)
-        } else {
-            model.index().narrated_by(*event) == Some(*event)
-        }
-    };
-    let target = (here + 1..target).find(is_told).unwrap_or(target);
+    let target = (here + 1..target).find(|event| model.is_told(*event)).unwrap_or(target);
     let broken = model.index().violation().filter(|event| (here + 1..=target).contains(event));
     let breakpoint = model.watches.stop_within(here, broken.unwrap_or(target));
     let stop = breakpoint.map(|(event, _)| event).or(broken);

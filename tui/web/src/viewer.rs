@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use orrery::internal::export::page;
-use orrery::internal::harness::{Case, MarkKind, Registry};
+use orrery::internal::harness::{Case, Registry};
 use orrery::internal::scenarios::lesson::Prepared;
 use orrery::internal::scenarios::{PlanFile, Token};
 use orrery::internal::sim::plan::Action as Intervention;
@@ -12,7 +12,7 @@ use orrery::internal::sim::{NodeId, SimTime};
 use orrery::internal::ui::action::Action;
 use orrery::internal::ui::app::{App, press};
 use orrery::internal::ui::lesson::LessonApp;
-use orrery::internal::ui::model::{Model, Settings, Weight};
+use orrery::internal::ui::model::{Model, Settings};
 use orrery::internal::ui::mouse::{Gesture, Mouse};
 use orrery::internal::ui::update::Command;
 use orrery::internal::ui::{Files, Saved};
@@ -23,9 +23,9 @@ use serde_json::{Value as Json, json};
 
 use crate::boundary::{now, tell};
 use crate::input::Input;
-use crate::link::{PLAN, Run, planned};
+use crate::link::{LessonLink, PLAN, Run, planned};
 use crate::traffic::Traffic;
-use crate::{panels, picture, travel};
+use crate::{changes, headline, panels, picture, travel};
 
 /// How long a tick may make and search events.
 const WORKING: Duration = Duration::from_millis(20);
@@ -87,9 +87,16 @@ impl Viewer {
         Ok(Self::of(Screen::Run(Box::new(model)), Some(run)))
     }
 
-    pub(crate) fn of_lesson(lesson: Prepared, step: usize) -> Result<Self, String> {
+    pub(crate) fn of_lesson(
+        lesson: Prepared,
+        link: &LessonLink,
+        registry: &Registry,
+    ) -> Result<Self, String> {
+        let changes = link.changes(&lesson, registry)?;
         let mut app = LessonApp::new(lesson, settings(), |model| model.with_files(files()))?;
-        app.go_to_step(step);
+        app.resume(&link.progress());
+        app.go_to_step(link.step);
+        app.go_to_moment(&changes, link.at)?;
         Ok(Self::of(Screen::Lesson(Box::new(app)), None))
     }
 
@@ -199,7 +206,7 @@ impl Viewer {
             "menu": panels::menu(model),
             "history": panels::history(model),
             "requests": panels::requests(model),
-            "narration": panels::headline(model),
+            "narration": headline::describe(model),
             "standing": panels::standing_here(model),
             "timeline": panels::timeline(model, last),
             "cursor": here,
@@ -208,12 +215,14 @@ impl Viewer {
             "next": time(here + 1),
             "wake": travel::wake(model).and_then(time),
             "isAtEnd": session.is_complete() && here == model.last(),
+            "canRunOn": model.can_run_on() && !model.is_hiding(),
             "isEndless": is_endless,
             "hasLeaders": session.vocabulary().is_some_and(|words| words.roles.contains(&"leader")),
             "outcome": ended.map(|run| run.outcome(session)),
             "plan": self.plan.as_ref().map(|(_, plan)| plan),
             "canUndo": model.branches.here().origin.is_some() || self.run.is_some() && !model.interventions().is_empty(),
             "needsTicks": model.is_playing(),
+            "isDebuggerPlaying": model.play.is_on,
             "hasMouse": model.settings.has_mouse,
             "hasStopped": std::mem::take(&mut self.has_stopped),
         })
@@ -241,22 +250,19 @@ impl Viewer {
             }
             Input::Landmark { forward } => travel::leap(self.model(), forward),
             Input::Event { forward } => travel::step(self.model(), forward),
+            Input::Halt => travel::halt(self.model()),
+            Input::RunOn => travel::run_on(self.model())?,
             Input::Undo => self.model().take_back()?,
             Input::Heal { cut: Some(place) } => self.model().heal_one(place)?,
             Input::Heal { cut: None } => self.model().try_intervene(&Intervention::Heal(None))?,
             Input::Change(change) => {
                 let action = change.action(self.model())?;
-                intervene(self.model(), &action)?;
+                changes::intervene(self.model(), &action)?;
             }
-            Input::Menu { node } => {
-                let model = self.model();
-                (model.selected, model.is_pinned) =
-                    (node.map_or(model.selected, NodeId), node.is_some());
-                model.open_menu();
-            }
-            Input::Choose { entry } => choose(self.model(), entry)?,
+            Input::Menu { node } => changes::open_menu(self.model(), node.map(NodeId)),
+            Input::Choose { entry } => changes::choose(self.model(), entry)?,
             Input::Step { to } => self.lesson()?.go_to_step(to),
-            Input::Answer { given } => self.lesson()?.give(given.map(Into::into)),
+            Input::Answer { reply } => self.lesson()?.give(reply),
             Input::Hint => self.lesson()?.hint(),
         }
         Ok(None)
@@ -270,34 +276,6 @@ impl Viewer {
             self.app().act(Action::Tick);
         }
     }
-}
-
-/// A request and a timeout show only in the event that follows, so the cursor goes on to that.
-fn intervene(model: &mut Model, action: &Intervention<Json>) -> Result<(), String> {
-    model.try_intervene(action)?;
-    let effect = match action {
-        Intervention::Request { .. } => MarkKind::Ask,
-        Intervention::Fire { .. } => MarkKind::Timer,
-        _ => return Ok(()),
-    };
-    model.make(1);
-    let (next, now) = (model.cursor() + 1, model.session().view().time);
-    if model.mark(next).is_some_and(|mark| mark.kind == effect && mark.time == now) {
-        model.go(next);
-    }
-    Ok(())
-}
-
-/// Executes an entry of the open list, or closes all lists.
-fn choose(model: &mut Model, entry: Option<usize>) -> Result<(), String> {
-    let Some((menu, entry)) = model.menus.last_mut().zip(entry) else {
-        model.menus.clear();
-        return Ok(());
-    };
-    menu.chosen = entry;
-    model.act(Action::Accept);
-    let problem = model.status.take().filter(|status| status.weight == Weight::Problem);
-    problem.map_or(Ok(()), |status| Err(status.text))
 }
 
 impl Screen {

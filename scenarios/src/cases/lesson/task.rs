@@ -3,6 +3,8 @@
 use orrery_harness::report::{Verdict, is_same_rule};
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Subject};
 use orrery_sim::Predicate;
+use orrery_sim::plan::Item;
+use serde_json::Value as Json;
 
 use crate::cases::catalogue::Catalogue;
 use crate::cases::overrides::Override;
@@ -90,7 +92,7 @@ impl Conditions<'_> {
         if let Some(when) = self.when {
             event = reached(self.subject, case, std::slice::from_ref(when))?[0];
             if event.is_none() {
-                let why = format!("`{when}` does not happen in this run");
+                let why = String::from("what the task asks for does not happen in this run");
                 return Ok(Attempt::NotYet(why));
             }
         }
@@ -156,6 +158,21 @@ impl Prepared {
             Attempt::NotYet(why) => Attempt::NotYet(self.wrong_time(case).unwrap_or(why)),
             done @ Attempt::Done(_) => done,
         })
+    }
+
+    /// The interventions of a plan file for the lesson's run.
+    ///
+    /// # Errors
+    /// Returns the errors of the plan, such as a node that the run does not have.
+    pub fn interventions_of(
+        &self,
+        plan: PlanFile,
+        registry: &Registry,
+        catalogue: &Catalogue,
+    ) -> Result<Vec<Item<Json>>, ScenarioErrors> {
+        let run = &self.lesson.run;
+        let scenario = self.lesson.scenario(catalogue)?.with_plan(plan);
+        Ok(scenario.case(registry, run.seed, &run.set, &run.bugs)?.interventions)
     }
 
     /// Checks that the lesson's own run does not complete the task, and that its solution does.

@@ -1,24 +1,95 @@
 //! A lesson as data, for a page that draws it and takes answers by click.
 
 use orrery_scenarios::lesson::{Answer, Attempt, Kind, Question, Stop, paragraphs};
+use orrery_sim::NodeId;
+use orrery_sim::plan::Item;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
 use super::{Given, LessonApp};
 
-impl LessonApp {
-    /// Goes to a step, or to the task after the last one. Earlier questions without an answer count as shown.
-    pub fn go_to_step(&mut self, place: usize) {
-        let place = place.min(self.given.len());
-        for given in &mut self.given[..place] {
-            given.get_or_insert(Given::Seen);
+/// What a student has done with a question. Browsers store it in this form.
+#[derive(Clone, Copy, Deserialize, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Reply {
+    /// The student had the answer shown.
+    Shown,
+    /// The number of a node.
+    Node(u32),
+    /// The place of a choice, from 0.
+    Choice(usize),
+    /// A number.
+    Number(u64),
+}
+
+impl From<Reply> for Given {
+    fn from(reply: Reply) -> Self {
+        match reply {
+            Reply::Shown => Self::Seen,
+            Reply::Node(node) => Self::Answer(Answer::Node(NodeId(node))),
+            Reply::Choice(place) => Self::Answer(Answer::Choice(place)),
+            Reply::Number(number) => Self::Answer(Answer::Number(number)),
         }
-        self.enter(place);
+    }
+}
+
+impl From<Given> for Reply {
+    fn from(given: Given) -> Self {
+        match given {
+            Given::Seen => Self::Shown,
+            Given::Answer(Answer::Node(node)) => Self::Node(node.0),
+            Given::Answer(Answer::Choice(place)) => Self::Choice(place),
+            Given::Answer(Answer::Number(number)) => Self::Number(number),
+        }
+    }
+}
+
+/// How far a student has come in a lesson.
+#[derive(Default, Deserialize, Serialize)]
+pub struct Progress {
+    /// One for each step.
+    replies: Vec<Option<Reply>>,
+    /// The number of visible hints.
+    hints: usize,
+}
+
+impl LessonApp {
+    /// Takes over the progress of an earlier visit. If the lesson had other steps then, the answers would not fit, and it begins anew.
+    pub fn resume(&mut self, progress: &Progress) {
+        if progress.replies.len() == self.given.len() {
+            self.given = progress.replies.iter().map(|reply| reply.map(Given::from)).collect();
+            self.hints = progress.hints.min(self.lesson.lesson.task.hints.len());
+        }
+    }
+
+    /// Goes to a step, or to the task after the last one.
+    pub fn go_to_step(&mut self, place: usize) {
+        self.enter(place.min(self.given.len()));
+    }
+
+    /// Goes to the moment of a link. Its sender may have answered more questions, so the run is made as far as the link needs.
+    ///
+    /// # Errors
+    /// If the run cannot be changed in this way.
+    pub fn go_to_moment(
+        &mut self,
+        changes: &[Item<Json>],
+        event: Option<u64>,
+    ) -> Result<(), String> {
+        let needed = if changes.is_empty() { event.unwrap_or(0) } else { u64::MAX };
+        self.limit.set(self.limit.get().max(needed));
+        self.raise_limit();
+        self.model.repeat_interventions(changes)?;
+        if let Some(event) = event {
+            self.travel(event);
+        }
+        Ok(())
     }
 
     /// Answers the open question, or has its answer shown.
-    pub fn give(&mut self, answer: Option<Answer>) {
-        if self.answered().is_none() {
-            self.settle(answer.map_or(Given::Seen, Given::Answer));
+    pub fn give(&mut self, reply: Reply) {
+        if self.asking().is_some() {
+            self.settle(reply.into());
         }
     }
 
@@ -33,7 +104,9 @@ impl LessonApp {
         let (told, lesson) = (self.told(), &self.lesson.lesson);
         let question =
             told.and_then(|(step, stop)| Some(self.question(step.question.as_ref()?, stop)));
+        let replies = self.given.iter().map(|given| given.map(Reply::from)).collect();
         json!({
+            "progress": Progress { replies, hints: self.hints },
             "step": self.step,
             "steps": self.given.len() + 1,
             "text": paragraphs(told.map_or(&lesson.task.text, |(step, _)| &step.text)),
@@ -78,6 +151,7 @@ impl LessonApp {
     fn task(&self) -> Json {
         let task = &self.lesson.lesson.task;
         let judged = || (0..self.given.len()).filter_map(|place| self.is_right(place));
+        let with_answer = self.lesson.stops.iter().filter(|stop| stop.answer.is_some());
         let (not_yet, done) = match &self.attempt {
             None => (None, None),
             Some(Attempt::NotYet(why)) => (Some(why), None),
@@ -88,6 +162,7 @@ impl LessonApp {
         };
         json!({
             "score": [judged().filter(|is_right| *is_right).count(), judged().count()],
+            "unanswered": with_answer.count() - judged().count(),
             "hints": task.hints[..self.hints],
             "hasHint": self.hints < task.hints.len(),
             "notYet": not_yet,

@@ -9,6 +9,9 @@
 mod data;
 mod pane;
 
+#[cfg(target_family = "wasm")]
+pub use data::{Progress, Reply};
+
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -134,13 +137,13 @@ impl LessonApp {
     }
 
     /// The event up to which the run may be made: that of the first unanswered question. After a step about the
-    /// violation or the end, only questions that the run answers hide it.
+    /// violation or the end, only questions that the run answers hide it. A link can skip questions, and these hide nothing.
     fn horizon(&self) -> u64 {
         let steps = &self.lesson.lesson.steps;
         let mut told = steps.iter().take(self.step + 1);
         let is_over = told.any(|step| matches!(step.at, At::Violation(_) | At::End));
-        let mut all = steps.iter().zip(&self.lesson.stops).zip(&self.given);
-        let open = all.find(|((step, _), given)| {
+        let all = steps.iter().zip(&self.lesson.stops).zip(&self.given);
+        let open = all.skip(self.step).find(|((step, _), given)| {
             let question = step.question.as_ref().filter(|_| given.is_none());
             question.is_some_and(|question| !is_over || is_answered_by_run(&question.kind))
         });

@@ -214,7 +214,8 @@ fn of_message(flight: &FlightView) -> Entry {
         let text = format!("it arrives {LATER} later");
         entries.push(intervention(text, Intervention::Delay { message, by: LATER }));
     }
-    choice(format!("{message} {}", flight.payload), &format!("what of {message}?"), entries)
+    let way = format!("from {} to {}", message.from, message.to);
+    choice(format!("{way}: {}", flight.payload), &format!("what of the message {way}?"), entries)
 }
 
 fn timers(node: &NodeView) -> Vec<Entry> {

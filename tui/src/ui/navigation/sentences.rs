@@ -27,6 +27,8 @@ pub struct Sentence {
     pub cause: String,
     /// Whether it is about a fault.
     pub is_fault: bool,
+    /// Whether it only says what the next step skips.
+    pub announces_jump: bool,
 }
 
 /// So many stops in a row may have no sentence.
@@ -152,6 +154,7 @@ impl Model {
             text,
             cause: String::new(),
             is_fault: matches!(mark.kind, MarkKind::Fault(_)),
+            announces_jump: false,
         };
         self.own_sentence(event, mark).map(sentence).into_iter().collect()
     }
@@ -161,8 +164,7 @@ impl Model {
     pub fn last_sentence(&self) -> Option<(u64, Sentence)> {
         let mut stops = self.told_within(0..self.cursor() + 1).rev().take(SILENT_STOPS);
         stops.find_map(|event| {
-            let jumps = self.headlines_at(event).filter(|it| it.announces_jump).count();
-            Some((event, self.sentences_at(event).into_iter().rev().nth(jumps)?))
+            Some((event, self.sentences_at(event).into_iter().rfind(|it| !it.announces_jump)?))
         })
     }
 
@@ -175,6 +177,7 @@ impl Model {
             text: headline.text.clone(),
             cause: headline.cause.clone(),
             is_fault: headline.tone == internal::Tone::Fault,
+            announces_jump: headline.announces_jump,
         }
     }
 
@@ -234,7 +237,13 @@ impl Model {
             Some(Intervention::Drop(message)) => {
                 Some(format!("The network loses a message from {} to {}", message.from, message.to))
             }
-            _ => labels::sentence(self, row),
+            Some(Intervention::Reseed(seed)) => {
+                Some(format!("The rest of the run is drawn from seed {seed}"))
+            }
+            _ => match self.session().fault(row.number) {
+                Some(fault) => Some(fault.sentence()),
+                None => labels::sentence(self, row),
+            },
         };
         let source = if action.is_some() { "Your change" } else { "The scenario's plan" };
         sentence.unwrap_or_else(|| format!("{source}: {}", row.title))

@@ -38,12 +38,14 @@ impl Model {
     }
 
     /// Whether the run could go on beyond its end. A violation ends it for good.
-    pub(in crate::ui) fn can_run_on(&self) -> bool {
+    #[doc(hidden)]
+    pub fn can_run_on(&self) -> bool {
         self.has_movable_end() && self.violation_event().is_none()
     }
 
     /// Switches to a longer run, and goes to its first headline after the former end.
-    pub(super) fn run_past_end(&mut self) {
+    #[doc(hidden)]
+    pub fn run_past_end(&mut self) {
         if !self.can_run_on() {
             return self.say("this run cannot be made longer");
         }

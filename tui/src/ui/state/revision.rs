@@ -1,6 +1,6 @@
 //! Changes that a page makes to earlier interventions. They repeat the run from its start.
 
-use orrery_harness::Session;
+use orrery_harness::{Session, describe};
 use orrery_sim::plan::{Action as Intervention, Item, Trigger};
 use serde_json::Value as Json;
 
@@ -42,6 +42,21 @@ impl Model {
         self.open_fork(String::from("undo"), session);
         // The next undo must go further back, and not return here.
         self.branches.here_mut().origin = None;
+        Ok(())
+    }
+
+    /// Makes these interventions one after the other, so that each can be undone.
+    pub(in crate::ui) fn repeat_interventions(
+        &mut self,
+        items: &[Item<Json>],
+    ) -> Result<(), String> {
+        for (place, item) in items.iter().enumerate() {
+            let before = item.behind().unwrap_or(self.cursor());
+            self.make(before.saturating_sub(self.last()));
+            self.go(before);
+            let session = self.repeated(items[..=place].to_vec(), self.cursor() + 1)?;
+            self.open_fork(describe::action(&item.action), session);
+        }
         Ok(())
     }
 

@@ -42,7 +42,8 @@ impl Model {
     }
 
     /// Tells the next sentence. Returns whether there is one.
-    pub(super) fn next_sentence(&mut self) -> bool {
+    #[doc(hidden)]
+    pub fn next_sentence(&mut self) -> bool {
         if self.landmarks == Landmarks::Narrated {
             self.make_next_sentence();
         }
@@ -79,7 +80,8 @@ impl Model {
     }
 
     /// Goes back by one sentence, with the marks that it had on the way forward.
-    pub(super) fn previous_sentence(&mut self) {
+    #[doc(hidden)]
+    pub fn previous_sentence(&mut self) {
         self.play.is_on = false;
         self.stay();
         if let Some(told) = self.landmark(false)

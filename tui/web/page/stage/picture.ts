@@ -42,15 +42,20 @@ export class Picture {
     private readonly select: Select,
   ) {
     this.root.append(...Object.values(this.layers), this.stroke);
+    // The message under the pointer when it was pressed. That message has moved on when the pointer is released.
+    let address: string | null | undefined;
     this.root.onpointerdown = (event) => {
       if (event.button !== 0 || !(event.target instanceof Element)) return;
-      // A message acts when it is pressed, because it has moved on when it is released.
-      const address = event.target.closest(".message")?.getAttribute("data-key");
+      address = event.target.closest(".message")?.getAttribute("data-key");
+      // A finger may be beginning to scroll, so only its tap counts. It makes partitions in the card of a node.
+      if (event.pointerType === "touch") return;
       if (address) select({ kind: "message", address });
       else this.drag(event);
     };
-    this.root.onclick = ({ target }) => {
-      if (target === this.root) select(null);
+    this.root.onclick = ({ target, detail }) => {
+      // `detail` is 0 if a key has pressed a shape.
+      if (address && detail > 0) select({ kind: "message", address });
+      else if (target === this.root) select(null);
     };
   }
 

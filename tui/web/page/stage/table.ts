@@ -1,7 +1,7 @@
 // What stands beside the picture: the nodes' states and logs, the counts of a crowd, and a curve.
 
 import { byId, type Child, clip, html, patch, svg } from "../dom";
-import type { Chart, Frame, Table, TableRow, World } from "../protocol";
+import type { Chart, Frame, SimNode, Table, TableRow, World } from "../protocol";
 import { boxOf, clamp, LETTER } from "./geometry";
 
 /** The numbers of the boxes that a strip shows, and their width. */
@@ -15,6 +15,10 @@ interface Span {
 const DETAIL = 10;
 /** The fewest boxes that a long log with details shows beside the columns. */
 const LOG = 6;
+/** The most boxes of such a log. Sketches give details only for the end of a log. */
+const DETAILED = 16;
+/** The most nodes that an entry of the counts names. */
+const NAMED = 3;
 /** A row of signs, such as `##.?`, which must line up with the rows of other nodes. */
 const SIGNS = /^[#.?>x]{3}/;
 
@@ -50,12 +54,18 @@ export function showSide({ picture, table, chart, lesson }: Frame): void {
 }
 
 function counts({ nodes }: World): Element {
-  // Sites with different contents can have the same words.
   const named = nodes.filter(({ state }) => state);
   const groups = [...Map.groupBy(named, ({ role, state, tone }) => (state === role ? state : `${state} ${tone}`))];
   groups.sort(([one], [other]) => one.localeCompare(other));
+  // Two sites "with 5 values" have different colours if their values differ. Each such entry then names its nodes.
+  const words = (all: SimNode[]) => {
+    const state = all[0]?.state;
+    if (named.filter((node) => node.state === state).length === all.length) return state;
+    const names = all.slice(0, NAMED).map(({ id }) => `n${id}`);
+    return `${state} (${names.join(", ")}${all.length > NAMED ? ", …" : ""})`;
+  };
   const entry = ([, all]: (typeof groups)[number]) =>
-    html("span", {}, html("i", { class: `dot ${all[0]?.tone}` }), html("b", {}, `${all.length} `), all[0]?.state);
+    html("span", {}, html("i", { class: `dot ${all[0]?.tone}` }), html("b", {}, `${all.length} `), words(all));
   return html("div", { class: "bar counts" }, ...groups.map(entry));
 }
 
@@ -97,7 +107,8 @@ function span({ rows, pointers }: Table, name: string, room: number): Span {
   const texts = [...slots.map(([text]) => text), ...details.map((text) => clip(text, DETAIL))];
   const least = Math.max(1, ...texts.map((text) => text.length)) * 10 + 10;
   const width = Math.max(least, isLog ? 36 : Math.min(38, room / size));
-  const length = clamp(Math.floor(room / width + 0.01), 1, isLog ? 64 : size);
+  const longest = details.length > 0 ? DETAILED : 64;
+  const length = clamp(Math.floor(room / width + 0.01), 1, isLog ? longest : size);
   const used = Math.max(...strips.map((strip) => strip.first + strip.slots.findLastIndex(Boolean) + 1));
   const end = used + (pointers.length > 0 ? 1 : 0);
   return { name, width, numbers: Array.from({ length }, (_, place) => Math.max(first, end - length) + place) };
