@@ -7,10 +7,12 @@ import {
   assertAccessible,
   centres,
   click,
+  count,
   digest,
   orrery,
   pressUntil,
   root,
+  STILL,
   scratch,
   sent,
   settled,
@@ -21,11 +23,6 @@ import {
 } from "./support.mjs";
 
 const LEADER = "#run=raft/leader-crash&at=400ms";
-const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
-/** The first page then waits for input. */
-const STILL = { reducedMotion: "reduce" };
-
-const count = (page, selector) => page.locator(selector).count();
 
 /** The visible words, the smallest font in pixels, and the number of elements that scroll. Runs in the page. */
 function measure() {
@@ -54,7 +51,10 @@ test("the first view is small, legible and accessible", async (t) => {
   else assert.ok(bytes <= 6_000_000);
   assert.ok(![...sent.keys()].some((path) => /pyodide|editor|terminal/.test(path)));
   await assertAccessible(page);
-  await page.emulateMedia({ colorScheme: "dark" });
+});
+
+test("the colours follow the system's dark mode", async (t) => {
+  const page = await visit(t, LEADER, { colorScheme: "dark" });
   assert.equal(await page.$eval("html", (root) => getComputedStyle(root).backgroundColor), "rgb(20, 23, 28)");
   await page.click(".leader");
   await settled(page);
@@ -210,7 +210,7 @@ test("the drawers share the picture's cursor", async (t) => {
   await page.keyboard.press("Shift+Tab");
   await page.keyboard.press("ArrowUp");
   await terminalShows(page, "event 20/");
-  const box = await page.locator(".xterm-rows > div", { hasText: "0s" }).last().boundingBox();
+  const box = await page.locator(".xterm-rows > div", { hasText: "800ms" }).last().boundingBox();
   await page.mouse.click(box.x + box.width * 0.8, box.y + box.height / 2);
   await page.waitForURL(/at=\d{3}/);
   await page.keyboard.press("q");
@@ -228,7 +228,7 @@ test("the link of a failure opens at the violation, also an old one", async (t) 
   await page.selectOption("#bug", "none");
   await shows(page, "#numbers", "→ Safe");
   for (const [digits, words] of [
-    ["a54ee2e6", "learner"],
+    ["a54ee2e6", "older than Orrery 0.2.0"],
     ["00000000", "This link was made"],
   ]) {
     await page.goto(`${site}#run=raft/figure-8@8+bug=R1~${digits}&at=99999`);
@@ -239,27 +239,6 @@ test("the link of a failure opens at the violation, also an old one", async (t) 
   await shows(page, "#verdict", "No violation");
   assert.equal(await page.getAttribute("#scrubber", "max"), await page.inputValue("#scrubber"));
   await pressUntil(page, "PageDown", "#verdict.violated");
-});
-
-test("a lesson is answered by clicks, and a reload keeps its step", async (t) => {
-  const page = await visit(t, "#lesson=raft/first-election");
-  await click(page, "Continue");
-  const arcs = await page.$$eval(".timer", (all) =>
-    all.map((arc) => Number.parseFloat(arc.getAttribute("stroke-dasharray"))),
-  );
-  assert.equal(new Set(arcs).size, 5);
-  await page.click(`[data-node="${arcs.indexOf(Math.min(...arcs)) + 1}"]`);
-  await shows(page, ".result", "Right");
-  await click(page, "Continue");
-  await page.reload();
-  await click(page, "the votes of all five");
-  await shows(page, "#lesson", /3 of 6.*The answer: three votes.*one crashed server/);
-  await assertAccessible(page);
-  await pressUntil(page, "PageDown", "#lesson h2");
-  await pressUntil(page, "ArrowRight", ".leader");
-  await page.click(".leader");
-  await click(page, "Isolate");
-  await shows(page, ".result", "Done");
 });
 
 test("a scenario from a link stays text", async (t) => {
@@ -293,52 +272,6 @@ test("a link that is wrong or names a program says so", async (t) => {
   assert.throws(() => orrery("link", "raft/figure-8", "--site", "lab.example"), /begin it with https/);
 });
 
-test("a phone shows the picture at its width, and two taps crash", async (t) => {
-  const page = await visit(t, LEADER, PHONE);
-  await page.tap(".leader");
-  await page.tap("#card >> text=Crash");
-  await page.locator(".down").waitFor();
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
-});
-
-test("the manual has a search", async (t) => {
-  const page = await visit(t, "");
-  await page.click("text=Manual");
-  await page.click("#mdbook-search-toggle");
-  await page.locator("#mdbook-searchbar").pressSequentially("linearizable");
-  await page.locator("#mdbook-searchresults a").first().click();
-  await shows(page, "main", /linearizab/i);
-});
-
-test("a diagram of the manual opens its run", async (t) => {
-  const page = await visit(t, "manual/docs/learn/protocols/raft.html");
-  const picture = page.locator('img[src$="raft-figure-8.svg"]');
-  await picture.evaluate((image) => image.decode());
-  await picture.click();
-  const { hash } = new URL(orrery("link", "raft/figure-8", "--bug", "R1"));
-  await page.waitForURL((address) => address.hash === hash);
-});
-
-function digestOfProgram(token) {
-  try {
-    return JSON.parse(orrery("run", token, "--json")).digest;
-  } catch (failure) {
-    // The run of a planted bug exits with 1, and still prints its result.
-    return JSON.parse(failure.stdout).digest;
-  }
-}
-
-test("the link of each picture opens the run that the program makes", async (t) => {
-  const links = JSON.parse(readFileSync(join(root, "tui/web/site/picture-links.json"), "utf8"));
-  const page = await visit(t, "", STILL);
-  for (const fragment of Object.values(links)) {
-    const token = decodeURIComponent(fragment.split("&")[0].slice("run=".length));
-    const expected = digestOfProgram(token);
-    await page.goto(`${site}#${fragment}`);
-    await page.locator(`#verdict[data-digest="${expected}"]`).waitFor();
-  }
-});
-
 test("an old link repeats its run after the scenario's defaults have changed", async (t) => {
   const page = await visit(t, "#run=peers/swarm@5~83d9d2e6&at=1");
   assert.equal(await digest(page), "95910fb37b52e5f15d8322333b9f211c");
@@ -351,4 +284,28 @@ test("an experiment has the headlines and the timeline of its report", async (t)
   assert.equal(await count(page, '#tracks i[title="n1, term 2"]'), 1);
   await page.click("#next");
   await shows(page, "#story", "was lost in the partition");
+});
+
+test("Next takes the steps of the debugger's Enter", async (t) => {
+  for (const run of ["raft", "raft/figure-8", "paxos/first-decree"]) {
+    const page = await visit(t, `#run=${run}`, STILL);
+    for (let presses = 1; presses <= 4; presses++) {
+      await click(page, "Next");
+      const screen = orrery("export", "screen", run, "--to", "start", "--keys", "<Enter>".repeat(presses));
+      assert.equal(await page.inputValue("#scrubber"), /event (\d+)\//.exec(screen)[1], `${run}, press ${presses}`);
+      assert.doesNotMatch(await page.textContent("#story"), /Enter/);
+    }
+  }
+});
+
+test("a run goes on after a late change, and beyond its end", async (t) => {
+  const page = await visit(t, "#run=raft/election&at=end");
+  const end = Number(await page.inputValue("#scrubber"));
+  await click(page, "Crash the leader");
+  await pressUntil(page, "ArrowRight", ".leader");
+  await page.keyboard.press("End");
+  await click(page, "Run on");
+  await addressHas(page, "runs_until");
+  assert.ok(Number(await page.inputValue("#scrubber")) > end);
+  assert.equal(await digest(await visit(t, page.url())), await digest(page));
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
+import { isFirefox } from "./browsers.mjs";
 import { pressUntil, root, served, shows, visit } from "./support.mjs";
 
 test("orrery web plays Raft", async (t) => {
@@ -19,7 +20,7 @@ test("orrery web plays Raft", async (t) => {
   await pressUntil(page, "PageDown", '.client:has-text("x=2")');
   await page.keyboard.press("PageDown");
   await pressUntil(page, "ArrowDown", ".message");
-  if (process.env.UPDATE_DOCS) await page.screenshot({ path: join(root, "docs/learn/browser.png") });
+  if (process.env.UPDATE_DOCS && !isFirefox) await page.screenshot({ path: join(root, "docs/learn/browser.png") });
 });
 
 test("orrery web opens a run at its violation, and has the manual", async (t) => {

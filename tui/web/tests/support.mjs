@@ -1,4 +1,5 @@
-// Serves the site in ORRERY_SITE_FOLDER, and opens it in Chromium. ORRERY is the program.
+// Serves the site in ORRERY_SITE_FOLDER, and opens it in a browser. ORRERY is the program.
+// TESTED_BROWSER is `chromium` or `firefox`.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -10,11 +11,11 @@ import { createInterface } from "node:readline";
 import { after, before } from "node:test";
 import { gzipSync } from "node:zlib";
 import axe from "axe-core";
-import { chromium } from "playwright-core";
+import { closeBrowsers, launched } from "./browsers.mjs";
 
 export const root = join(import.meta.dirname, "../../..");
 export const scratch = mkdtempSync(join(tmpdir(), "orrery-site-"));
-const folder = resolve(process.env.ORRERY_SITE_FOLDER ?? join(root, "dist/site"));
+export const folder = resolve(process.env.ORRERY_SITE_FOLDER ?? join(root, "dist/site"));
 const program = resolve(process.env.ORRERY ?? join(root, "target/debug/orrery"));
 const TYPES = {
   ".html": "text/html",
@@ -23,25 +24,29 @@ const TYPES = {
   ".mjs": "text/javascript",
   ".svg": "image/svg+xml",
 };
-const FLAGS = [
-  "--disable-gpu",
-  "--disable-quic",
-  "--disable-background-networking",
-  "--disable-component-update",
-  "--disable-sync",
-];
 /** The site is not at the root of its server, and the server sends no special headers. */
 const BASE = "/course/lab/";
 
 /** The paths that the server has sent, each with its size after gzip. */
 export const sent = new Map();
+/** The paths whose download fails, each with how: `refused` or `cut`. */
+export const failing = new Map();
+const UNAVAILABLE = 503;
 export let site;
-let browser;
+
+/** The first page then waits for input. */
+export const STILL = { reducedMotion: "reduce" };
 
 const server = createServer((request, response) => {
   const path = new URL(request.url, site).pathname.slice(BASE.length) || "index.html";
   try {
     const bytes = readFileSync(join(folder, path));
+    if (failing.get(path) === "refused") return response.writeHead(UNAVAILABLE).end();
+    if (failing.get(path) === "cut") {
+      return response
+        .writeHead(200, { "content-length": bytes.length })
+        .write(bytes.subarray(0, 99), () => response.destroy());
+    }
     sent.set(path, () => gzipSync(bytes).length);
     const type = path.endsWith(".wasm") ? "application/wasm" : TYPES[extname(path)];
     response.writeHead(200, { "content-type": type ?? "application/octet-stream" }).end(bytes);
@@ -53,14 +58,10 @@ const server = createServer((request, response) => {
 before(async () => {
   await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
   site = `http://127.0.0.1:${server.address().port}${BASE}`;
-  // Dash's `command -v` reads only one name.
-  const search = "command -v chromium || command -v chromium-browser || command -v google-chrome";
-  const executablePath = execFileSync("sh", ["-c", search]);
-  browser = await chromium.launch({ executablePath: String(executablePath).trim(), args: FLAGS });
 });
 
 after(async () => {
-  await browser.close();
+  await closeBrowsers();
   server.close();
   rmSync(scratch, { recursive: true });
 });
@@ -80,11 +81,15 @@ export async function served(test, ...words) {
 
 /** Opens an address for one test. The test fails if the page throws, or asks any other server. */
 export async function visit(test, address, options = {}) {
+  const browser = await launched(options);
   const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options });
   const [page, problems] = [await context.newPage(), []];
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => problems.push(error.message));
-  page.on("response", (response) => response.ok() || problems.push(`${response.status()} ${response.url()}`));
+  page.on("response", (response) => {
+    if (response.status() >= 400 && response.status() !== UNAVAILABLE)
+      problems.push(`${response.status()} ${response.url()}`);
+  });
   const { origin } = new URL(address, site);
   const home = site.startsWith(`${origin}/`) ? site : `${origin}/`;
   await context.route(
@@ -98,6 +103,10 @@ export async function visit(test, address, options = {}) {
   });
   await page.goto(new URL(address, site).href);
   return page;
+}
+
+export function count(page, selector) {
+  return page.locator(selector).count();
 }
 
 /** Waits until an element has this text or pattern. */
@@ -168,6 +177,21 @@ export async function enter(page, code) {
   await page.keyboard.press("ControlOrMeta+a");
   await page.keyboard.insertText(code);
 }
+
+/** A solution of the assignment `echo`, whose ids are `id`, and whose handler begins with `first`. */
+export const echo = (id, first = "pass") => `from uuid import uuid4
+from orrery import Node, run
+
+class Mine(Node):
+    def on_request(self, request):
+        ${first}
+        if request.type == "echo":
+            self.reply(request, {"type": "echo_ok", "echo": request["echo"]})
+        else:
+            self.reply(request, {"type": "generate_ok", "id": ${id}})
+
+run(Mine)
+`;
 
 export async function tested(page, code) {
   await enter(page, code);
