@@ -4,6 +4,9 @@
 //! If an image follows the comment, its file is the output.
 //! Below `<!-- rule FILE FUNCTION.. -->` are functions of `protocols/src`, without their planted bugs.
 //! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks, the pictures and their links to the lab.
+//! The modules generate the tables of the reference.
+
+mod generated;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -374,13 +377,17 @@ fn every_path_in_backticks_exists() {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
+/// The manual has one index, and the book of protocols has another.
 #[test]
-fn the_index_lists_every_page() {
+fn the_indexes_list_every_page() {
     let docs = root().join("docs");
-    let listed = links(&docs.join("README.md"));
-    let index = docs.join("README.md");
-    for page in pages_in(&docs).iter().filter(|page| **page != index) {
-        let is_listed = listed.iter().any(|(file, _)| file == page);
-        assert!(is_listed, "docs/README.md does not list {}", page.display());
+    let indexes = [docs.join("README.md"), docs.join("learn/protocols/README.md")];
+    let mut listed = vec![indexes[0].canonicalize().unwrap()];
+    for (file, _) in indexes.iter().flat_map(|index| links(index)) {
+        listed.extend(file.canonicalize());
+    }
+    for page in pages_in(&docs) {
+        let is_listed = listed.contains(&page.canonicalize().unwrap());
+        assert!(is_listed, "no index lists {}", page.display());
     }
 }
