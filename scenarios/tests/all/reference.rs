@@ -1,28 +1,15 @@
 //! The documentation is correct: its examples are read and run, and the tables of the reference agree with the reader.
 
-use std::path::{Path, PathBuf};
-
 use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::{PlanFile, Scenario, ScenarioErrors, registry};
 use orrery_sim::Predicate;
 use orrery_sim::plan::{Action, ActionKind, DiskFault};
 use serde_json::Value as Json;
 
-const REFERENCE: &str = include_str!("../../../docs/reference/scenarios.md");
-
-/// The pages with examples, which are complete scenarios or fragments that share a head.
-fn pages() -> Vec<(PathBuf, String)> {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference");
-    let faults = std::fs::read_dir(docs.join("faults")).expect("the pages of faults");
-    let mut paths: Vec<PathBuf> = faults.map(|entry| entry.expect("an entry").path()).collect();
-    paths.push(docs.join("scenarios.md"));
-    paths.sort();
-    let read = |path: PathBuf| {
-        let page = std::fs::read_to_string(&path).expect("a page");
-        (path, page)
-    };
-    paths.into_iter().map(read).collect()
-}
+const SCENARIOS: &str = include_str!("../../../docs/reference/scenarios.md");
+const FAULTS: &str = include_str!("../../../docs/reference/faults.md");
+const RANDOM_FAULTS: &str = include_str!("../../../docs/reference/faults/swarms.md");
+const PREDICATES: &str = include_str!("../../../docs/reference/predicates.md");
 
 fn blocks(page: &str) -> Vec<&str> {
     page.split("```toml\n").skip(1).filter_map(|rest| rest.split("```").next()).collect()
@@ -30,7 +17,7 @@ fn blocks(page: &str) -> Vec<&str> {
 
 /// The head that the fragments share.
 fn head() -> &'static str {
-    blocks(REFERENCE).first().expect("the head stands first")
+    blocks(SCENARIOS).first().expect("the head stands first")
 }
 
 /// The fragment after the head. Its keys replace those of the head.
@@ -55,8 +42,9 @@ fn is_whole(block: &str) -> bool {
 fn every_example_of_the_book_is_read_and_runs() {
     let registry = registry();
     let mut examples = 0;
-    for (path, page) in pages() {
-        for block in blocks(&page) {
+    // An example is a complete scenario, or a fragment that follows the head.
+    for page in [SCENARIOS, FAULTS, RANDOM_FAULTS] {
+        for block in blocks(page) {
             let text = if is_whole(block) { block.into() } else { with_head(block) };
             let case = if block.contains("[[plan]]") && block.contains("format = 1") {
                 let file = PlanFile::from_text("plan.toml", block);
@@ -67,8 +55,7 @@ fn every_example_of_the_book_is_read_and_runs() {
             } else {
                 case_of(&text)
             };
-            let case = case
-                .unwrap_or_else(|errors| panic!("{}\n{block}\n{}", path.display(), errors.plain()));
+            let case = case.unwrap_or_else(|errors| panic!("{block}\n{}", errors.plain()));
             let subject = registry.get(&case.protocol).expect("the case found it");
             let report = subject.run(&case, &RunOptions::default());
             let report = report.unwrap_or_else(|error| panic!("{block}\n{error}"));
@@ -83,9 +70,9 @@ fn every_example_of_the_book_is_read_and_runs() {
 }
 
 /// The rows of the table whose header begins with these cells.
-fn table(first: &str, second: &str) -> Vec<Vec<&'static str>> {
+fn table(page: &'static str, first: &str, second: &str) -> Vec<Vec<&'static str>> {
     let start = format!("| {first} | {second} |");
-    let lines = REFERENCE.lines().skip_while(move |line| !line.starts_with(&start));
+    let lines = page.lines().skip_while(move |line| !line.starts_with(&start));
     let rows = lines.skip(2).take_while(|line| line.starts_with('|'));
     let rows: Vec<Vec<&str>> =
         rows.map(|row| row.trim_matches('|').split(" | ").map(str::trim).collect()).collect();
@@ -118,56 +105,119 @@ fn action(word: &str, written: &str) -> Action<Json> {
     case.plan.items.into_iter().next_back().expect("three items").action
 }
 
+/// The ways to write each action, apart from `cut` and `clog`, whose shapes the manual lists.
+const ACTIONS: &[(&str, &str)] = &[
+    ("crash", r#""n1""#),
+    ("crash", r#""leader""#),
+    ("crash", r#"{ node = "leader", after_effects = 1 }"#),
+    ("restart", r#""crash.node""#),
+    ("restart", r#""n1""#),
+    ("upgrade", r#""n1""#),
+    ("upgrade", r#""leader""#),
+    ("rollback", r#""n1""#),
+    ("rollback", r#""leader""#),
+    ("terminate", r#""n1""#),
+    ("terminate", r#""leader""#),
+    ("wipe", r#""n1""#),
+    ("pause", r#""n1""#),
+    ("resume", r#""n1""#),
+    ("slow", r#"{ node = "leader", service = "20ms" }"#),
+    ("byzantine", r#"{ node = "n1", behaviour = "equivocate" }"#),
+    ("disconnect", r#""halves""#),
+    ("flap", r#"{ cut = "halves", on = "1s..2s", off = "500ms..1s", until = "8s" }"#),
+    ("disturb", r#"{ kind = "AppendEntries", from_role = "leader", loss = "20%" }"#),
+    ("heal", r#""NAME""#),
+    ("heal", r#""all""#),
+    ("calm", "true"),
+    ("hold", r#"{ from = "n1", to = "n2", kind = "AppendEntries" }"#),
+    ("release", r#""NAME""#),
+    ("release", r#""all""#),
+    ("drop", r#""n1>n2#17""#),
+    ("duplicate", r#""n1>n2#17""#),
+    ("deliver", r#""n1>n2#17""#),
+    ("delay", r#"{ message = "n1>n2#17", by = "50ms" }"#),
+    ("fire", r#"{ node = "n5", timer = "Election" }"#),
+    (
+        "request",
+        r#"{ client = "c1", operation = { Put = { key = "x", value = "1" } }, to = "leader" }"#,
+    ),
+    ("lose_response", r#""c1""#),
+    ("lose_response", r#"{ client = "c1", away = "30s" }"#),
+    ("clock", r#"{ node = "n1", drift = "-10%" }"#),
+    ("clock", r#"{ node = "n1", freeze = true }"#),
+    ("clock", r#"{ node = "n1", jump = "-5s" }"#),
+    ("disk", r#"{ node = "n1", fault = "stall" }"#),
+    ("mend", r#""n1""#),
+    ("sync", r#""n1""#),
+    ("buggify", r#""early-snapshot""#),
+    ("buggify", r#""all""#),
+    ("buggify", r#""some""#),
+    ("buggify", r#"{ site = "early-snapshot", share = "10%" }"#),
+    ("reseed", "7"),
+    ("moment", "true"),
+];
+
 #[test]
-fn every_row_of_actions_makes_such_an_item() {
-    let mut words = Vec::new();
-    let cuts: Vec<&str> =
-        table("cut", "what is closed").iter().flat_map(|row| code(row[0])).collect();
-    for row in table("action", "written") {
-        let forms = if matches!(row[0], "`cut`" | "`clog`") { cuts.clone() } else { code(row[1]) };
-        for word in code(row[0]) {
-            for form in &forms {
-                let action = action(word, form);
-                let made = match &action {
-                    Action::Disk { fault: DiskFault::Mend, .. } => "mend",
-                    Action::Disk { fault: DiskFault::Answer, .. } => "sync",
-                    Action::ClockJump { .. } => "clock",
-                    action => action.word(),
-                };
-                assert_eq!(made, word, "{form}");
-            }
-            assert!(!forms.is_empty(), "{word}");
-            words.push(word);
+fn every_form_of_an_action_makes_such_an_item() {
+    let mut forms = ACTIONS.to_vec();
+    for row in table(FAULTS, "cut", "what is closed") {
+        for shape in code(row[0]) {
+            forms.extend([("cut", shape), ("clog", shape)]);
         }
     }
+    for (word, form) in &forms {
+        let action = action(word, form);
+        let made = match &action {
+            Action::Disk { fault: DiskFault::Mend, .. } => "mend",
+            Action::Disk { fault: DiskFault::Answer, .. } => "sync",
+            Action::ClockJump { .. } => "clock",
+            action => action.word(),
+        };
+        assert_eq!(made, *word, "{form}");
+    }
     // The jump of a wall clock is written as `clock`.
-    let kinds = ActionKind::ALL.iter().filter(|kind| **kind != ActionKind::ClockJump);
-    for word in kinds.map(|kind| kind.word()).chain(["mend", "sync"]) {
-        assert!(words.contains(&word), "`{word}` is not in the table");
+    for kind in ActionKind::ALL.iter().filter(|kind| **kind != ActionKind::ClockJump) {
+        let word = kind.word();
+        assert!(forms.iter().any(|(listed, _)| *listed == word), "add `{word}` to ACTIONS");
     }
 }
 
 #[test]
 fn every_word_for_a_fault_is_read() {
     let text = |plan: &str| format!("{}plan = [{{ at = \"1s\", {plan} }}]\n", head());
-    let row = |word: &str| {
-        let rows = table("action", "written");
-        let row = rows.into_iter().find(|row| row[0] == format!("`{word}`"));
-        code(row.expect("a row")[2])
+    let words = |first: &str, second: &str| -> Vec<&str> {
+        table(FAULTS, first, second).iter().flat_map(|row| code(row[0])).collect()
     };
-    for behaviour in row("byzantine") {
+    for behaviour in words("behaviour", "what happens to each message that the node sends") {
         let plan = format!("byzantine = {{ node = \"n1\", behaviour = \"{behaviour}\" }}");
         assert!(case_of(&text(&plan)).is_ok(), "{behaviour}");
     }
-    for fault in row("disk").into_iter().filter(|word| !word.contains(' ')) {
+    let of_syncs = words("fault", "what happens until `mend`");
+    for fault in of_syncs.into_iter().chain(["corrupt", "misdirect"]) {
         let plan = format!("disk = {{ node = \"n1\", fault = \"{fault}\" }}");
         assert!(case_of(&text(&plan)).is_ok(), "{fault}");
     }
 }
 
 #[test]
+fn the_example_of_damage_ends_as_the_page_says() {
+    let example = blocks(FAULTS).into_iter().find(|block| block.contains("\"corrupt\"")).unwrap();
+    let case = case_of(&with_head(example)).unwrap();
+    let report = registry().get("raft").unwrap().run(&case, &RunOptions::default()).unwrap();
+    let counts = |fault: &str| {
+        let tally = report.ledger[fault];
+        (tally.planned, tally.applied, tally.effective)
+    };
+
+    assert_eq!(counts("rot"), (1, 1, 1), "a start finds the corrupt record");
+    assert_eq!(counts("misdirection"), (1, 0, 0), "the second fault is beyond the budget");
+    assert_eq!(counts("restart"), (2, 2, 1), "only one of the restarts succeeds");
+    assert_eq!(report.verdict, Verdict::Pass);
+}
+
+#[test]
 fn every_row_of_laws_is_a_law_of_that_name() {
-    for row in table("distribution", "written") {
+    for row in table(SCENARIOS, "distribution", "written") {
         for form in code(row[1]) {
             let case = case_of(&format!("{}link = {{ latency = {form} }}\n", head()));
             let case = case.unwrap_or_else(|errors| panic!("{form}\n{}", errors.plain()));
@@ -180,7 +230,7 @@ fn every_row_of_laws_is_a_law_of_that_name() {
 
 #[test]
 fn every_row_of_predicates_is_one() {
-    for row in table("predicate", "when it matches") {
+    for row in table(PREDICATES, "predicate", "when it matches") {
         // The steps of a path are part of a predicate.
         let is_path = row[1].starts_with("steps");
         for text in code(row[0]) {
