@@ -9,5 +9,3 @@ mod lab;
 mod programs;
 mod rust;
 mod table;
-
-const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs");

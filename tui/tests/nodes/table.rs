@@ -1,19 +1,34 @@
-//! The table of nodes by tools in the manual, and its cells for property tests.
+//! The table of nodes by tools, and its cells for property tests.
 
 use orrery::harness::{Testable, Verdict};
 use orrery::internal::harness::saved::SavedFailure;
 use orrery::prelude::*;
 
+/// For "yes", the tool must catch a wrong node and pass its right twin. For "refused", it must give a reason. A dash means that no
+/// command or function combines the two. `docs/test/fit.md` tells users about the cells that are not "yes".
+const TABLE: &str = "
+| node | sweep | shrink | debugger | hunt | explore | invariants | groups | upgrades | assignments |
+| `Node` | yes | yes | yes | yes | yes | yes | yes | yes | refused |
+| `Node`s in groups | yes | yes | yes | yes | yes | yes | yes | yes | refused |
+| library | yes | yes | yes | yes | yes | yes | yes | yes | refused |
+| tokio, `sweep` | yes | yes | yes | yes | refused | yes | - | yes | - |
+| tokio, processes | yes | yes | yes | yes | refused | yes | yes | yes | - |
+| `process` | yes | yes | yes | yes | yes | yes | yes | yes | yes |
+| Maelstrom, with `--turns` | yes | yes | yes | yes | yes | yes | yes | yes | yes |
+| WebAssembly | yes | yes | yes | yes | yes | yes | yes | yes | refused |
+| Go lab | yes | yes | yes | yes | yes | yes | refused | yes | - |
+| `linux` | yes | yes | yes | yes | refused | yes | yes | yes | yes |
+";
+
 /// An error is the reason of a refusal. A tool that gives a wrong verdict panics.
 pub(super) type Cell = Result<(), String>;
 
-/// Tries each tool that the manual names in the row of `node`.
+/// Tries each tool that the table names in the row of `node`.
 #[expect(clippy::print_stdout, reason = "the output of a failed test names its cell")]
 pub(super) fn check_row(node: &str, try_tool: impl Fn(&str) -> Cell) {
-    let page = std::fs::read_to_string(format!("{}/test/fit.md", super::MANUAL)).unwrap();
     let row = |first: &str| {
         let start = format!("| {first} |");
-        let line = page.lines().find_map(|line| line.strip_prefix(&start)).expect(&start);
+        let line = TABLE.lines().find_map(|line| line.strip_prefix(&start)).expect(&start);
         line.split_terminator('|').map(str::trim)
     };
     assert_eq!(row("node").count(), row(node).count());

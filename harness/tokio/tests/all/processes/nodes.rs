@@ -15,8 +15,6 @@ use serde::{Deserialize, Serialize};
 
 use table::{Cell, check_row, search, sweep};
 
-const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs");
-
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct View {
     latest: u8,
