@@ -41,21 +41,8 @@ fn the_pages_show_this_code() {
     }
 }
 
-/// `UPDATE_DOCS=1` rewrites the story in the page.
 #[test]
-fn the_page_tells_the_story_as_it_is() {
-    const MARK: &str = "<!-- story of key-per-attempt -->\n```text\n";
-    let path = format!("{DOCS}/groups.md");
-    let page = std::fs::read_to_string(&path).unwrap();
-    let (before, rest) = page.split_once(MARK).unwrap();
-    let (_, after) = rest.split_once("```\n").unwrap();
-    // Some runs shrink to a long queue of late messages, which would not suit a manual.
+fn a_sweep_finds_the_second_parcel() {
     let failing = shop(Some(Mistake::KeyPerAttempt)).find(3..100).unwrap().unwrap();
-    let story = failing.story.join("\n");
-    let current = format!("{before}{MARK}{}\n\n{story}\n```\n{after}", failing.summary());
-    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-    if std::env::var_os("UPDATE_DOCS").is_some() {
-        return std::fs::write(path, current).unwrap();
-    }
-    assert!(page == current, "groups.md is stale: UPDATE_DOCS=1 cargo test -p outbox");
+    assert!(failing.summary().starts_with("one parcel"), "{failing}");
 }

@@ -1,4 +1,15 @@
 //! A node that runs `foca`, a SWIM library. The library hands out timers and bytes through a trait, and stores nothing.
+//!
+//! To test a library of this kind:
+//!
+//! 1. Implement its trait for a struct that borrows the context. The node makes one such struct for each call.
+//! 2. Give each timer a number. Setting a timer that is already set moves it, so two equal timers of the library would fire only once.
+//!    The node keeps the library's value, and `on_timer` gives it back. The timer's text is for counterexamples.
+//! 3. Keep the errors that the library returns. A node that ignores them hides the library's own checks.
+//! 4. Do what the library leaves to its user. Every few seconds, this node greets the nodes that it does not know. It takes a new
+//!    identity after a restart, which `start.incarnation` counts, and when it stays alone.
+//! 5. Let the outages outlast the library's timeouts.
+//! 6. Give each kind of error a property of its own. With `.keep_going()`, a hunt reports one counterexample for each property.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,4 +1,16 @@
 //! A node that runs `yrs`, a library of replicated documents. It accepts updates in any order and any number of times.
+//!
+//! To test that the replicas of such a library converge:
+//!
+//! 1. Name each update outside of the library, by its author and a number, because the library's own version vectors are under test.
+//! 2. Send each update as it is, so that the network reorders and duplicates updates. A node regularly tells the others which updates
+//!    it has, and they send the rest one by one. The library's own synchronisation would repair what the test looks for.
+//! 3. Write the updates to the journal, and apply them again after a restart. Sync an edit before you send it.
+//! 4. Give the library its id, which it would otherwise draw at random.
+//! 5. Copy the document's value into a field after each call, so that properties and the debugger see it.
+//! 6. Require after every event that nodes with the same updates have the same value. Use `.sometimes` to check that nodes do have the
+//!    same updates now and then.
+//! 7. Let the clients edit only a few places, so that their edits conflict.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
