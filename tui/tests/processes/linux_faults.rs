@@ -91,6 +91,8 @@ fn final_reads_are_repeated_and_their_error_is_quoted() {
 #[test]
 #[ignore = "needs tracing and PostgreSQL"]
 fn the_sweep_of_the_manual_finds_the_lost_commit_of_postgresql() {
-    let commands = format!("{} --set verify=false", blocks("test/postgres.md", "sh")[0].trim_end());
+    let blocks = blocks("test/linux.md", "sh");
+    let shown = blocks.iter().find(|block| block.contains("--postgres")).unwrap();
+    let commands = format!("{} --set verify=false", shown.trim_end());
     folder("postgres").run(&commands, 1, &["add_ok", "lacks"]);
 }

@@ -15,16 +15,13 @@ fn each_excerpt_is_in_an_example() {
         "examples/sqlite/tests/faults.rs",
         "tests/all/processes/tools.rs",
         "examples/axum/tests/faults.rs",
-        "examples/turmoil/tests/with_orrery.rs",
-        "examples/turmoil/tests/with_turmoil.rs",
     ];
     let sources = squeezed(&sources.map(read).concat());
-    for page in ["../../docs/test/tokio.md", "../../docs/test/turmoil.md"].map(read) {
-        let blocks: Vec<_> =
-            page.split("```rust").skip(1).filter_map(|it| it.split("```").next()).collect();
-        assert!(!blocks.is_empty());
-        for block in blocks {
-            assert!(sources.contains(&squeezed(block)), "no example has this code:\n{block}");
-        }
+    let page = read("../../docs/test/tokio.md");
+    let blocks: Vec<_> =
+        page.split("```rust").skip(1).filter_map(|it| it.split("```").next()).collect();
+    assert!(!blocks.is_empty());
+    for block in blocks {
+        assert!(sources.contains(&squeezed(block)), "no example has this code:\n{block}");
     }
 }

@@ -1,1 +1,1 @@
-//! `tests/program` runs under turmoil and under Orrery. `docs/test/turmoil.md` compares the two tests beside it.
+//! `tests/program` runs under turmoil and under Orrery. `docs/test/tokio.md` says how to translate one test into the other.
