@@ -464,11 +464,12 @@ fn visibility_of_lists_agrees() {
     agree(true, &VISIBLE, 100);
 }
 
-/// Returns the levels that this one implies according to docs/test/transactions.md, without those between them.
+/// Returns the levels that this one implies according to docs/test/checking.md, without those between them.
 fn implied(level: &str) -> Vec<String> {
     let (rule, before) = parts(level);
-    let page = include_str!("../../../../docs/test/transactions.md");
-    let row = page.lines().find(|line| line.starts_with(&format!("| `{rule}` |"))).unwrap();
+    let page = include_str!("../../../../docs/test/checking.md");
+    let (_, levels) = page.split_once("### Levels").unwrap();
+    let row = levels.lines().find(|line| line.starts_with(&format!("| `{rule}` |"))).unwrap();
     let weaker =
         row.split('|').nth(3).unwrap().split(',').map(|name| name.trim().trim_matches('`'));
     let mut all: Vec<String> = match before {

@@ -119,13 +119,10 @@ fn table() -> String {
 }
 
 #[test]
-fn the_page_has_the_table() {
-    let page = include_str!("../../../../docs/test/transactions.md");
+fn the_readme_has_the_table() {
+    let page = include_str!("../../../README.md");
     let table = table();
-    assert!(
-        page.contains(&table),
-        "docs/test/transactions.md has another table than this:\n{table}"
-    );
+    assert!(page.contains(&table), "check/README.md has another table than this:\n{table}");
 }
 
 #[test]
