@@ -264,6 +264,40 @@ fn a_new_file_and_a_recording_hold_the_options() {
 }
 
 #[test]
+fn a_new_file_has_every_parameter_once() {
+    let folder = scratch("new-with-parameters");
+    let registry = orrery_scenarios::registry();
+    let names = [
+        ("dynamo", "dynamo"),
+        ("chain", "chain"),
+        ("fedavg", "federated-averaging"),
+        ("paxos", "paxos"),
+        ("3pc", "commit"),
+        ("raft/stale-read", "raft"),
+    ];
+    for (name, protocol) in names {
+        assert!(folder.typed(&format!("new scenario {name}")).status.success());
+        let path = folder.current.join(format!("{name}.toml"));
+        let file = std::fs::read_to_string(&path).unwrap();
+        for parameter in registry.get(protocol).unwrap().parameter_names() {
+            let mentions = file.matches(&format!("parameters.{parameter} ")).count();
+            assert_eq!(mentions, 1, "{parameter} in {file}");
+        }
+
+        let digest = || {
+            let text = out(&folder.typed(&format!("run {name}.toml --json --set stop_at=1s")));
+            serde_json::from_str::<serde_json::Value>(&text).unwrap()["digest"].clone()
+        };
+        let commented = digest();
+        let lines = file.lines().filter(|line| !line.ends_with(" is not set"));
+        let uncommented =
+            lines.collect::<Vec<_>>().join("\n").replace("# parameters.", "parameters.");
+        std::fs::write(&path, uncommented).unwrap();
+        assert_eq!(digest(), commented, "{name}");
+    }
+}
+
+#[test]
 fn a_new_file_starts_from_the_scenario_of_its_name() {
     let folder = scratch("new-from-story");
     assert!(folder.typed("new scenario paxos/first-decree --nodes 5").status.success());

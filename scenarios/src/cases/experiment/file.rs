@@ -1,6 +1,6 @@
 //! Writes an experiment as a file.
 
-use orrery_harness::Registry;
+use orrery_harness::{Registry, Subject};
 use serde_json::Value as Json;
 
 use super::base::usual;
@@ -31,11 +31,12 @@ impl Scenario {
         if !case.bugs.is_empty() {
             document.set("bugs", document.made(&case.bugs.into()));
         }
+        let parameters = commented_parameters(&document, subject, &case.parameters);
         if !starts_from_base(&document) {
             // A late fault may have moved the end.
             let end = case.stop_at.since(orrery_sim::SimTime::ZERO).to_string();
             document.set("stop_at", document.made(&end.into()));
-            return Ok(lines(&document).join("\n") + "\n");
+            return Ok([lines(&document), parameters].concat().join("\n") + "\n");
         }
         let mut all = lines(&document);
         let mut others =
@@ -57,15 +58,29 @@ impl Scenario {
                 .iter()
                 .map(|line| format!("# {}", line.replace("\"$nodes\"", &case.nodes.to_string()))),
         );
-        all.push("\n# The protocol's parameters:".into());
-        for (key, value) in case.parameters.as_object().into_iter().flatten() {
-            all.push(match value {
-                Json::Null => format!("# parameters.{key} is not set"),
-                _ => format!("# parameters.{key} = {}", write::json(value)),
-            });
-        }
+        all.extend(parameters);
         Ok(all.join("\n") + "\n")
     }
+}
+
+/// A heading, and a comment for each parameter of the protocol that `document` does not state. Nothing if it states them all.
+fn commented_parameters(document: &Tree, subject: Option<&Subject>, values: &Json) -> Vec<String> {
+    let mut lines = vec![];
+    // The names come from the schema, because `values` lacks some optional parameters that are not set.
+    for name in subject.map(Subject::parameter_names).unwrap_or_default() {
+        let key = format!("parameters.{name}");
+        if document.at(&key).is_some() {
+            continue;
+        }
+        lines.push(match &values[name] {
+            Json::Null => format!("# {key} is not set"),
+            value => format!("# {key} = {}", write::json(value)),
+        });
+    }
+    if !lines.is_empty() {
+        lines.insert(0, "\n# The protocol's parameters:".into());
+    }
+    lines
 }
 
 /// A line for each key of a document.
