@@ -262,6 +262,7 @@ impl Registration for Craq {
         &["dirty", "answered-as-new-tail", "asked-again", "out-of-order", "resent"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Chain::BASE;
+    const INVARIANTS: &'static [(&'static str, &'static str)] = Chain::INVARIANTS;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         chain::set_up(parameters, nodes, true)

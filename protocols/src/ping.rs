@@ -317,6 +317,10 @@ impl Registration for Ping {
         unit: "",
         about: "greetings that everybody answered",
     }];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("One Answer Each", "`n1` counts at most one answer to a greeting from each node."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.resend == Duration::ZERO {

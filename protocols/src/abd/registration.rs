@@ -66,6 +66,14 @@ impl Registration for Abd {
     const PROBES: &'static [&'static str] = &["store-overtaken"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Tags Increase", "A replica never replaces its copy by one with a lower tag."),
+        ("One Value per Tag", "All copies with the same tag have the same value."),
+        ("Majority Holds", "When the second phase of an operation ends, a majority of the replicas has its value or a newer one."),
+        ("Order of Tags", "An operation that begins after another has completed gets no lower tag. If it is a write, it gets a higher tag."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         let Parameters { writer, resend, .. } = *parameters;

@@ -161,6 +161,16 @@ impl Registration for Broadcast {
         },
         time("delivery_time", "the mean time from a finished broadcast to its last delivery"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Integrity", "A process delivers a message at most once, and only if it was broadcast."),
+        ("Validity", "All correct processes deliver the message of a correct sender."),
+        ("Agreement", "If a correct process delivers a message, all correct processes deliver it."),
+        ("Uniform Agreement", "If any process delivers a message, even a process that then crashes, all correct processes deliver it."),
+        ("FIFO Order", "The messages of one sender are delivered in the order in which it sent them."),
+        ("Causal Order", "A message is delivered after all messages that its sender had sent or delivered before it."),
+        ("Total Order", "All processes deliver messages in the same order."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         Ok(vec![parameters.clone(); nodes as usize])

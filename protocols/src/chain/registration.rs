@@ -203,6 +203,19 @@ impl Registration for Chain {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Update Propagation", "The `Hist` of a server is a prefix of the `Hist` of its predecessor."),
+        ("Inprocess Requests", "The `Hist` of a server equals the `Hist` of its successor, followed by its own `Sent`."),
+        ("Replied Updates Are on Every Server", "When a client gets the reply to an update, every server of the chain has that update."),
+        ("Queries at the Tail", "Only the current tail answers queries, and it knows all updates that were answered. CRAQ is exempt."),
+        ("Clean Versions", "In CRAQ, a server answers a query only with a version that the tail has."),
+        ("State Machine Safety", "No two servers execute different commands at one position of the log, and each executes its commands in order."),
+        ("Exactly Once", "An operation takes effect once, even if its client retries it or the network duplicates it."),
+        ("State Assertions", "The fields of a server's state agree with each other."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "What a server believes about its neighbours in the chain is true."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         set_up(parameters, nodes, false)

@@ -130,6 +130,12 @@ impl Registration for ClockSync {
             "the largest error that the algorithm allows, if it bounds all these distances",
         ),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Error Bound", "The corrected clocks differ by no more than the bound of their algorithm, which grows with `max_drift_ppm`. A bound does not \
+            count if a clock has jumped since it was measured."),
+        ("Monotonic Clock", "A correction never sets a clock back."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { algorithm, period, spread, min_delay, max_delay, tolerance, .. } =

@@ -51,8 +51,7 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The protocol: `two-phase` (or `basic`), `presumed-abort`, `presumed-commit`, `initiated-two-phase`,
-    /// `linear`, `decentralised`, `three-phase`, `paxos-commit` or `faster-paxos-commit`.
+    /// The commit protocol. `basic` is another name for `two-phase`.
     pub variant: Form,
     /// The number of coordinators. Each handles its own clients' requests. In Paxos Commit all acceptors coordinate.
     pub coordinators: u32,
@@ -70,7 +69,7 @@ pub struct Parameters {
     pub read_only: bool,
     /// Whether uncertain participants ask each other.
     pub cooperative: bool,
-    /// Three-phase commit: what participants do when the coordinator is silent, `elected` or `naive`.
+    /// What the participants of three-phase commit do when the coordinator is silent.
     pub termination: TerminationRule,
     /// An uncertain participant's unilateral decision, like `{ after = "5s", outcome = "abort" }`. It breaks atomicity.
     pub heuristic: Option<Heuristic>,
@@ -87,7 +86,8 @@ pub struct Parameters {
     pub inquiry: Duration,
     /// How long a coordinator waits for acknowledgements. Any value is safe.
     pub resend: Duration,
-    /// Three-phase commit: every live node answers within this time. At least two message delays and a forced write.
+    /// The time within which three-phase commit expects every running node to answer. It must cover two message delays and
+    /// a forced write. `inquiry` must exceed twice this time, or a successor of the coordinator never decides.
     pub round: Duration,
     /// The participants that vote no on every transaction.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -239,6 +239,25 @@ impl Registration for Commit {
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [buggify::Site] = super::sites::SITES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("AC1 Agreement", "All sites that decide reach the same decision."),
+        ("AC2 Irrevocable", "No site reverses its decision."),
+        ("AC3 Unanimity", "A transaction commits only if every participant has voted yes."),
+        ("AC4 Non-Triviality", "If all participants vote yes and nothing fails, the transaction commits."),
+        ("Log before Send", "A vote is on disk before the coordinator counts it, and a commit is on disk before a participant carries it out."),
+        ("Prepared Is Remembered", "A participant that has voted yes stays uncertain until it learns the outcome, even after a crash."),
+        ("Money Conserved", "The sum of all accounts stays the same."),
+        ("Isolation", "An audit that commits has read the whole sum, and no account is overdrawn."),
+        ("Decided without Faults", "Before the first fault, all nodes decide within a time that follows from the timeouts."),
+        ("Decided after Repair", "Once all faults are repaired, all nodes decide within such a time."),
+        ("Non-Blocking", "In three-phase commit and Paxos Commit, the running nodes decide without the nodes that are down, if enough of them \
+            remain."),
+        ("Locking Assertions", "The work of a transaction holds its locks, and takes no lock after it has released one."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "What a node has told other nodes is on its disk."),
+        ("Heuristic Assertions", "With `heuristic`, each report of damage is true, and no report is missing once the outcome is acknowledged."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         let settings = parameters.settings(nodes)?;

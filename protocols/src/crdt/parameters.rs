@@ -61,9 +61,9 @@ pub enum Exchange {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The data type: `g-counter`, `pn-counter`, `g-set`, `2p-set`, `or-set`, `lww`, `mv` or `rga`.
+    /// The data type.
     pub kind: Kind,
-    /// What replicas send each other: `state`, `delta` or `op`.
+    /// What replicas send to each other. `op` works only for counters and for `or-set`.
     pub exchange: Exchange,
     /// How often a replica sends to a random other replica.
     pub period: Duration,

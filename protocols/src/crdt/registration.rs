@@ -74,6 +74,13 @@ impl Registration for Crdt {
         &["delta", "delta-without-base", "op-again", "op-too-early", "whole-state"];
     const STATISTICS: &'static [Statistic] =
         &[count("merges", "how often a replica learned something from another")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Meaning", "The value that a replica shows follows from the set of updates that it knows, whatever their order of arrival was."),
+        ("States Only Grow", "Each change moves the state of a replica up, so that merging an earlier state into it changes nothing."),
+        ("Convergence", "After a period without updates and faults, all replicas know the same updates."),
+        ("Delivery Assertions", "A replica keeps every delta that its receiver lacks, and an operation waits only for an operation that is missing."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {

@@ -87,6 +87,11 @@ impl Registration for Deadlock {
         count("probe_messages", "probes of all initiators"),
         count("detections", "processes that found themselves on a cycle"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("No Phantom Deadlock", "A process that declares a deadlock is on a cycle of the wait-for graph."),
+        ("Every Cycle Detected", "Some process of each cycle declares the deadlock."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_durations(&[("think", parameters.think.max), ("patience", parameters.patience)])?;

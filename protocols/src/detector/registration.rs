@@ -112,6 +112,12 @@ impl Registration for Detector {
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Due Suspicion", "An observer suspects a process exactly when the suspicion is due. This includes the rules No Early Suspicion, Bounded \
+            Detection, Heartbeats In Order and Own Pause."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;

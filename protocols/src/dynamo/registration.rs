@@ -149,6 +149,17 @@ impl Registration for Dynamo {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Versions", "No two writes have the same name (Names Are Unique), and no sibling has seen another (Siblings Are Concurrent). An owner drops a \
+            version only for one that overwrites it (Replicas Forget Nothing), and never takes it back (Deleted Stays Deleted)."),
+        ("Strict Quorums Meet", "With strict quorums and R + W > N, a read finds every write that was acknowledged before it, or a version that \
+            overwrites that write."),
+        ("Replicas Converge", "After a period without writes and faults, all owners of a key have the same versions."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "The copies that a node counts at other nodes are on their disks."),
+        ("Lifetime Assertions", "A tombstone lasts for `grace`, and no hint is used after `hint_life`."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check(nodes)?;

@@ -115,6 +115,12 @@ impl Registration for Election {
         count("coordinator_messages", "messages that announce the leader"),
         time("election_time", "the time until the first leader is elected"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Highest Id Wins", "On a ring, only the process with the highest id is elected."),
+        ("One Leader", "With `bully`, two leaders overlap for at most one timeout."),
+        ("All Know the Leader", "In the end, every running process has elected the running process with the highest id."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { algorithm, order, ref ids, timeout, heartbeat, .. } = *parameters;

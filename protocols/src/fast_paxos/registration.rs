@@ -105,6 +105,15 @@ impl Registration for FastPaxos {
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Rounds Kept", "An acceptor votes once in each round, and never returns to a lower round, even after a crash."),
+        ("Choosable", "When a coordinator picks a value, no other value was chosen in a lower round, or can still be chosen there."),
+        ("Integrity", "A process learns a value, or reports it to a client, only if that value was chosen."),
+        ("Agreement", "Only one value is chosen."),
+        ("Validity", "The chosen value is one that a client has proposed."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         let sizes = parameters.sizes(nodes);

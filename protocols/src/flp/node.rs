@@ -313,6 +313,12 @@ impl Registration for Flp {
         count("postponed", "turns for which the scheduler had to let another step happen first"),
         count("longest_wait", "the most steps that any message waited"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Bivalent", "While the scheduler prevents a decision, one schedule still decides 0 and another decides 1."),
+        ("Fair", "Each process takes its turns, and no message waits for more than 64 steps."),
+        ("Consensus", "All processes decide the same value, which is the input of one of them."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes != SCHEDULER.0 {

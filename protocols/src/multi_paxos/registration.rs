@@ -65,7 +65,7 @@ pub struct Parameters {
     pub heartbeat: Duration,
     /// How many commands one message carries at most.
     pub max_commands: u32,
-    /// How many slots a leader may be ahead of what it has performed: α, PMMC's WINDOW. A new
+    /// How many slots a leader may be ahead of what it has performed. The papers call it α or WINDOW. A new
     /// configuration takes effect this many slots after the one in which it was chosen.
     pub alpha: u32,
     /// Which sets of acceptors are quorums: `"majority"`, `{ sizes = { phase_1 = 5, phase_2 = 2 } }`,
@@ -203,6 +203,18 @@ impl Registration for MultiPaxos {
     const ADMINISTRATIVE: &'static [&'static str] = Administration::NAMES;
     const SUMMARIZE: Option<Summarize<Server>> = Some(invariants::summarize);
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Agreement", "At most one command is chosen in each slot. This includes the rules Validity, Integrity and P2c of Paxos, for each slot."),
+        ("Promises Increase", "The ballot of an acceptor never falls, even after a crash, and the acceptor accepts nothing below that ballot."),
+        ("Unique Ballots", "A ballot is adopted at most once, and only by the leader that owns it."),
+        ("State Machine Safety", "No two servers execute different commands at one position of the log, and each executes its commands in order."),
+        ("Exactly Once", "An operation takes effect once, even if its client retries it or the network duplicates it."),
+        ("State Equals Replay", "The state of a server equals the result of executing its log, also after it has restored a snapshot."),
+        ("State Assertions", "The fields of a server's state agree with each other, and a leader stays within its window of `alpha` slots."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "The promises and leases that a leader counts were really given."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         parameters.check(nodes)?;

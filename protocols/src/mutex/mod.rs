@@ -171,6 +171,13 @@ impl Registration for Mutex {
         time("synchronisation_delay", "mean time from an exit to the entry of a waiting process"),
         time("waiting_time", "mean time from a request to its entry"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Mutual Exclusion", "At most one process is in the critical section."),
+        ("Every Request Granted", "No process still waits when no event is pending."),
+        ("Timestamp Order", "With `lamport` and `ricart-agrawala`, processes enter in the order of their timestamps."),
+        ("One Token", "With `suzuki-kasami` and `raymond`, at most one process has the token."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { algorithm, ref requesters, hold, turn, stagger, think, .. } = *parameters;

@@ -159,6 +159,16 @@ impl Registration for Overlay {
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Delivered Once", "A node delivers only what was broadcast, and delivers nothing twice unless it has crashed."),
+        ("Views in Shape", "No view exceeds its size, no node is in both views of another node, and the eager and lazy peers form the active view."),
+        ("Active Links Are Mutual", "A link that only one of its ends knows disappears within a bounded time."),
+        ("Peers Deliver", "If a node has delivered a broadcast, every node that remains its peer delivers it too."),
+        ("Overlay Mends", "If the views have room for all nodes, the active links come to connect all nodes that know of each other."),
+        ("Broadcasts Reach All", "Announcements bring a broadcast to the nodes that the tree misses."),
+        ("Nobody Stays Alone", "A node that has lost all its peers gets a new one."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;

@@ -48,7 +48,7 @@ pub struct Parameters {
     /// The distinguished proposer, if any. Only it proposes, and it runs phase 1 in advance. The
     /// others redirect clients to it, so progress depends on it.
     pub distinguished: Option<NodeId>,
-    /// Whom acceptors notify when they accept: `proposer` or `everybody`.
+    /// Whom an acceptor notifies when it accepts a proposal.
     pub learning: Learning,
     /// How long a proposer waits for answers before it tries a higher number. Any value is safe,
     /// but below four message delays the proposer preempts itself.
@@ -68,7 +68,8 @@ pub struct Parameters {
     /// The proposal that each node has accepted at the start, such as `red at 1.n1`, or `-` for none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub accepted: Option<Vec<String>>,
-    /// How many acceptors each phase needs; a majority if absent. With fewer, two values can be chosen.
+    /// How many acceptors each phase needs; a majority if absent. With fewer, two values can be chosen, and the invariant
+    /// P2b is not checked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u32>,
 }
@@ -175,6 +176,17 @@ impl Registration for Paxos {
     ];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Unique Ballots", "No ballot begins twice."),
+        ("Promises Kept", "An acceptor never breaks a promise, and does not forget it in a crash."),
+        ("P2c", "For each proposal, some majority has accepted nothing in a lower ballot, or has accepted this value in the highest lower ballot."),
+        ("Integrity", "A process learns a value, or reports it to a client, only if that value was chosen."),
+        ("P2b", "Once a value is chosen, every proposal with a higher ballot has that value."),
+        ("Agreement", "Only one value is chosen."),
+        ("Validity", "The chosen value is one that a client has proposed."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn given_parameter(parameters: &Parameters) -> Option<&'static str> {
         if parameters.accepted.is_some() {

@@ -35,7 +35,7 @@ const PROBES: &[&str] = &[
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How many servers a view has, the primary included: t in vRS. `n2` is the first primary.
+    /// How many servers a view has, the primary included. `n2` is the first primary.
     pub servers: u32,
     /// The number of spare servers. The remaining nodes are clients.
     pub spares: u32,
@@ -48,11 +48,12 @@ pub struct Parameters {
     pub suspicion: Duration,
     /// How long a primary waits for an acknowledgement before it resends. It should exceed a round trip.
     pub retransmit: Duration,
-    /// How long the primary takes for an update: a distribution or a duration; 50 ms in vRS §5.1.
+    /// How long the primary takes for an update, as a duration or a distribution. Van Renesse and Schneider (§5.1) assume
+    /// 50 ms.
     pub update_service: Times,
-    /// How long a backup takes to install the result of an update; 20 ms in vRS §5.1.
+    /// How long a backup takes to install the result of an update. Van Renesse and Schneider assume 20 ms.
     pub install_service: Times,
-    /// How long the primary takes for a query; 5 ms in vRS §5.1.
+    /// How long the primary takes for a query. Van Renesse and Schneider assume 5 ms.
     pub query_service: Times,
 }
 
@@ -111,6 +112,19 @@ impl Registration for PrimaryBackup {
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("One Primary", "At any time, at most one server would answer a query."),
+        ("One Primary per Epoch", "Only one server serves as the primary of an epoch."),
+        ("Acknowledged by All", "When a primary commits an entry, all servers of its view have that entry."),
+        ("Committed Entries Stay", "Every later primary has all committed entries, and no server commits another entry in their place."),
+        ("State Machine Safety", "No two servers execute different commands at one position of the log, and each executes its commands in order."),
+        ("Exactly Once", "An operation takes effect once, even if its client retries it or the network duplicates it."),
+        ("State Equals Replay", "The state of a server equals the result of executing its log, also after it has restored a snapshot."),
+        ("State Assertions", "The fields of a server's state agree with each other."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "What a primary and the view service believe about the disks of other servers is true."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         parameters.check(nodes)?;

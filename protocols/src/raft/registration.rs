@@ -278,6 +278,21 @@ impl Registration for Raft {
     const SITES: &'static [Site] = sites::SITES;
     const SUMMARIZE: Option<Summarize<Server>> = Some(invariants::summarize);
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Election Safety", "A term has at most one leader."),
+        ("One Vote per Term", "A server votes once in a term, and its term never falls, even after a crash."),
+        ("Leader Append-Only", "A leader never overwrites or deletes the entries of its own log."),
+        ("Log Matching", "If two logs have an entry with the same index and term, they are equal up to that entry."),
+        ("Leader Completeness", "A committed entry is in the log of every later leader."),
+        ("State Machine Safety", "No two servers apply different entries at one index."),
+        ("Configuration Safety", "Any two quorums of the configurations in use share a server, and only one change is under way at a time."),
+        ("Exactly Once", "An operation takes effect once, even if its client retries it or the network duplicates it."),
+        ("State Equals Replay", "The state of a server equals the result of executing its log, also after it has restored a snapshot."),
+        ("State Assertions", "The fields of a server's state agree with each other."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+        ("Peer Assertions", "What a server believes about the logs of other servers is true."),
+    ];
 
     fn given_parameter(parameters: &Parameters) -> Option<&'static str> {
         parameters.votes.is_some().then_some("votes")

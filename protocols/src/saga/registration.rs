@@ -90,6 +90,12 @@ impl Registration for Saga {
         count("whole", "sagas whose steps were all executed"),
         count("compensated", "sagas that were aborted and compensated"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Balances Are Steps", "Each balance follows from the steps that its bank has executed and not compensated."),
+        ("All or Compensated", "When a saga has ended, all of its steps are in effect, or none of them is."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])

@@ -76,6 +76,13 @@ impl Registration for Sessions {
     const PROBES: &'static [&'static str] = PROBES;
     const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Clocks Tell Order", "A cause has a lower stamp than its effect (Clock Condition). A vector counts exactly the causes of its event (Vectors \
+            Are Causes), and a hybrid time is the highest physical time among them (Hybrid Time)."),
+        ("Session Guarantees", "A read finds what its client has written (Read Your Writes), and what that client has found before (Monotonic \
+            Reads)."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         if parameters.followers == 0 || nodes < parameters.followers.saturating_add(2) {

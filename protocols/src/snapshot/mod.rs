@@ -115,6 +115,12 @@ impl Registration for Snapshot {
         count("recorded_total", "the money in the snapshot"),
         count("in_transit", "the part of it that was recorded in channels"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Conservation of Money", "The snapshot has as much money as the banks had at the start."),
+        ("Consistent Snapshot", "The snapshot has each transfer exactly once: at its sender, in its channel, or at its receiver."),
+        ("Snapshot Completes", "`n1` gets the parts of all processes."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_durations(&[

@@ -124,6 +124,18 @@ impl Registration for Swim {
         &["note ProbeFailed", "note Suspects", "note Confirms", "note Incarnates", "restart"];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Opinions Only Rise", "A member replaces its opinion about another member only by an opinion that overrides it."),
+        ("Incarnations Rise", "Only a member itself raises its incarnation, and it never announces the same incarnation in two lives."),
+        ("No Hasty Suspicion", "Each suspicion goes back to a ping that had no answer for a whole period, although helpers were asked."),
+        ("No Hasty Confirmation", "A failure is confirmed only after the suspect has had its time to deny it."),
+        ("Time-Bounded Completeness", "If members take their targets in turn, each running member suspects a failed member within a bounded time."),
+        ("Time-Bounded Confirmation", "Each such member also confirms that failure within a bounded time."),
+        ("Denials Are Heard", "A running member denies a suspicion, and all members that suspect it get the denial. This is not required if over a \
+            third of the messages take longer than half a period."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;

@@ -86,6 +86,11 @@ impl Registration for Termination {
         count("control_messages", "signals, or hops of the token"),
         time("detection_delay", "the time from termination to its announcement"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("No False Termination", "When `n1` announces termination, no process is active and no work is in flight."),
+        ("Termination Detected", "`n1` announces termination in the end."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_durations(&[("think", parameters.think.max)])?;

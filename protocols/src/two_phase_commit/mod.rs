@@ -73,6 +73,13 @@ impl Registration for TwoPhaseCommit {
     const BUGS: &'static [Bug] = &[bugs::T20, bugs::T21, bugs::T22];
     const PROBES: &'static [&'static str] = &["both-uncertain"];
     const STATISTICS: &'static [Statistic] = &[];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("AC1 Agreement", "All sites that decide reach the same decision."),
+        ("AC2 Irrevocable", "No site reverses its decision."),
+        ("AC3 Unanimity", "The transaction commits only if every site has voted Yes."),
+        ("Journal Assertions", "A site logs its vote or its decision before it sends it."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         require(2 <= nodes, "the coordinator needs a participant: use 2 or more nodes")?;

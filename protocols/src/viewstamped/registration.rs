@@ -101,6 +101,16 @@ impl Registration for Vr {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("One Primary per View", "The primary of a view is the replica whose turn it is, and it starts that view only once."),
+        ("Committed Requests Survive", "A committed request is in the log of every later primary, at the same op-number."),
+        ("Recovered Replicas Forget Nothing", "A replica that has recovered has all requests that were committed when it began to recover."),
+        ("State Machine Safety", "No two servers execute different commands at one position of the log, and each executes its commands in order."),
+        ("Exactly Once", "An operation takes effect once, even if its client retries it or the network duplicates it."),
+        ("State Equals Replay", "The state of a server equals the result of executing its log, also after it has restored a snapshot."),
+        ("Peer Assertions", "A backup has a prefix of its primary's log, with all the requests for which the primary counts it."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;

@@ -63,6 +63,10 @@ pub trait Registration: Send + Sync + 'static {
     /// The kinds of operation that administrators invoke rather than clients, such as a change of servers or of the
     /// leader. Consistency checkers skip them.
     const ADMINISTRATIVE: &'static [&'static str] = &[];
+    /// The name of each [monitor](Self::monitors) that it has with any parameters, and what that monitor requires.
+    /// The manual's tables of the built-in protocols show these sentences.
+    #[doc(hidden)]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[];
     /// The statistics that it reports in addition to the engine's own.
     const STATISTICS: &'static [Statistic] = &[];
     /// The statistics that it reports for each of its [parts](Self::parts), under names such as `db.utilisation`.

@@ -22,6 +22,8 @@ pub struct ProtocolInfo {
     pub(crate) needed_topology: Option<Topology>,
     /// As [`Registration::node_limit`].
     pub node_limit: NodeLimit,
+    /// As [`Registration::INVARIANTS`].
+    pub invariants: &'static [(&'static str, &'static str)],
 }
 
 impl ProtocolInfo {
@@ -41,6 +43,7 @@ impl ProtocolInfo {
             part_statistics: R::PART_STATISTICS,
             needed_topology: R::needed_topology(parameters),
             node_limit: R::node_limit(parameters),
+            invariants: R::INVARIANTS,
         }
     }
 
@@ -57,6 +60,7 @@ impl ProtocolInfo {
             part_statistics: definition.part_statistics(),
             needed_topology: definition.info().needed_topology,
             node_limit: definition.info().node_limit,
+            invariants: definition.info().invariants,
         }
     }
 }

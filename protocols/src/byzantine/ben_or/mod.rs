@@ -102,6 +102,11 @@ impl Registration for BenOr {
     const BUGS: &'static [Bug] = &[C50, C51];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[count("rounds", "the round of the first decision")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Agreement", "All loyal processes decide the same bit."),
+        ("Validity", "The decided bit is the input of a loyal process."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, None, nodes)?;

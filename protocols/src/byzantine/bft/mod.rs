@@ -168,6 +168,14 @@ impl Registration for Bft {
         time("commit_time", "the mean time from a loyal leader's proposal to its last execution"),
         count("view", "the highest view that a loyal replica entered"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Agreement", "All loyal replicas execute the same command at a sequence number."),
+        ("Unique Prepare", "A view prepares at most one command for a sequence number."),
+        ("Commit Quorum", "At least f + 1 loyal replicas have prepared each committed command, so that every view change includes one of them."),
+        ("Committed Requests Survive", "No later view prepares another command in the place of a committed one."),
+        ("Correct Reply", "A client accepts only the result of a loyal replica."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, parameters.first_traitor, nodes)?;

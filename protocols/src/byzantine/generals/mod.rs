@@ -200,6 +200,11 @@ impl Registration for Generals {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] =
         &[time("decision_time", "when the last loyal lieutenant decided")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("IC1", "All loyal lieutenants obey the same order."),
+        ("IC2", "If the commander is loyal, all loyal lieutenants obey its order."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, parameters.first_traitor, nodes)?;

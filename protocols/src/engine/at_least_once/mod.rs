@@ -421,6 +421,11 @@ impl Registration for AtLeastOnce {
     const BUGS: &'static [Bug] = &[A1, A2];
     const PROBES: &'static [&'static str] = &["delivered-again", "late-ack"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("At Least Once", "Every message that the sender considers acknowledged was delivered."),
+        ("Retry Limit", "No message is sent more than 1 + `retries` times."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes != 2 {

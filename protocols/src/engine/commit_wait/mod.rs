@@ -243,6 +243,10 @@ impl Registration for CommitWait {
     const PROBES: &'static [&'static str] = &["begun-already"];
     const STATISTICS: &'static [Statistic] =
         &[decimal_in("wait", "s", "mean time from a transaction's timestamp to its commit")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("External Consistency", "A transaction that begins after another has committed gets the later timestamp."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.transactions == 0 {

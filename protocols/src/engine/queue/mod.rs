@@ -468,6 +468,13 @@ impl Registration for Queue {
     const BUGS: &'static [Bug] = &[J1, J2, J3];
     const PROBES: &'static [&'static str] = &["all-busy"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Little's Law", "Whenever the system is empty, the area under the number of its jobs equals the sum of the times that they have spent in \
+            it."),
+        ("First Come, First Served", "No job waits while a later job has been started."),
+        ("No Idle Server", "While a job waits, all servers are busy."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let servers = nodes - 1;

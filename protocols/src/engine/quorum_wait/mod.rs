@@ -303,6 +303,10 @@ impl Registration for QuorumWait {
     const PROBES: &'static [&'static str] = &["late-answer"];
     const STATISTICS: &'static [Statistic] =
         &[decimal_in("wait", "s", "mean time from a round's requests to its quorum")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Quorum", "When a round is complete, a quorum of the replicas has received its request."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { quorum, own: local, rounds } = *parameters;

@@ -266,6 +266,10 @@ impl Registration for RetryLayers {
         decimal("calls", "mean number of calls that reach the last node for one request"),
         decimal("succeeded", "share of the requests that succeeded"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Amplification", "With *k* layers, a request causes at most (1 + `retries`)^*k* calls at the last node."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         if nodes < 2 {

@@ -45,11 +45,11 @@ pub enum Values {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How sites average: `push-sum` or `pairwise`.
+    /// The method by which sites compute the mean.
     pub method: Method,
-    /// When sites make requests in pairwise averaging: `sequential`, `random` or `matching`.
+    /// When sites make their requests in pairwise averaging.
     pub order: Order,
-    /// The initial values: `uniform` or `peak`.
+    /// The values with which the sites start.
     pub values: Values,
     /// The length of a cycle.
     pub cycle: Duration,

@@ -52,6 +52,11 @@ impl Registration for Averaging {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] = &["busy", "turn-passed"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Mass Conservation", "The values of all sites and of the messages in flight always add up to the initial sum."),
+        ("Agreement", "After enough cycles without faults, all estimates are within a thousandth of the mean."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if !(2..=1 << 20).contains(&nodes) {

@@ -41,9 +41,9 @@ pub enum Compare {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// How a client's update is spread: `none`, `mail` or `rumor`.
+    /// How a site spreads the update of a client.
     pub distribute: Distribution,
-    /// How a site spreads an update that it got by anti-entropy: `none`, `mail` or `rumor` (Demers, section 1.5).
+    /// How a site spreads an update that it got by anti-entropy (Demers, section 1.5).
     pub redistribute: Distribution,
     /// How often a site sends its rumors. It should exceed a round trip.
     pub rumor_cycle: Duration,
@@ -53,7 +53,7 @@ pub struct Parameters {
     pub anti_entropy: Option<Duration>,
     /// Which site a comparison updates: the chosen one (`push`), the initiator (`pull`), or both.
     pub mode: Mode,
-    /// How sites compare databases: `full`, `recent`, `peel-back` or `merkle`.
+    /// How two sites compare their databases.
     pub comparison: Compare,
     /// The maximum age of updates in the recent list. It should exceed the time that updates take to reach most sites.
     pub recent: Duration,
@@ -63,7 +63,7 @@ pub struct Parameters {
     pub tau_2: Duration,
     /// How many retention sites a certificate has.
     pub retention: u32,
-    /// The layout of the sites, for the choice of partners: `uniform`, `line`, `ring` or `grid`.
+    /// The layout of the sites, which determines their distances for the choice of partners.
     pub space: Space,
     /// With a `space`, a partner at distance *d* is chosen with a probability proportional to 1 / *d*^`exponent`.
     pub exponent: u32,

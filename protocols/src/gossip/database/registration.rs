@@ -64,6 +64,14 @@ impl Registration for Database {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] = &["checksums-differ", "reactivated"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("No Creation", "Every entry of a site was written by a client."),
+        ("Newer Wins", "A site replaces an entry only by a newer one."),
+        ("Convergence", "After a period without updates and faults, all sites have the same values. The rule No Resurrection adds that no site then \
+            has a deleted value."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {

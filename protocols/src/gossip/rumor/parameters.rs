@@ -68,17 +68,18 @@ pub enum Knowledge {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Who contacts whom: `push`, `pull` or `push-pull`.
+    /// Which sites contact others.
     pub mode: Mode,
-    /// Whether a site learns whether its update was needed: `feedback` or `blind`.
+    /// Whether a sender learns if the receiver needed the update.
     pub feedback: Feedback,
-    /// How a site loses interest: `counter`, `coin` or `never`.
+    /// When a site loses interest in the update.
     pub removal: Removal,
-    /// The counter's limit, or the coin's number of sides.
+    /// The number k of `removal`: the limit of the counter, or the number of sides of the coin.
     pub k: u32,
     /// Whether the counter counts needless cycles in a row (`consecutive`) or all of them (`cumulative`).
     pub counting: Counting,
-    /// Whether `necessary` refers to what a site knew at the `start` of the cycle, or knows now (`sequential`).
+    /// Whether an update counts as needed if its receiver lacked it at the `start` of the cycle, or only if the receiver
+    /// lacks it when it arrives (`sequential`).
     pub knowledge: Knowledge,
     /// How many contacts a site accepts in a cycle. Unlimited if absent.
     pub connection_limit: Option<u32>,

@@ -59,6 +59,12 @@ impl Registration for Rumor {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] = &["hunted"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("No Creation", "A site learns the update only once, and only from a site that had it."),
+        ("Everybody Learns", "In a simple epidemic, every site has the update within a logarithmic number of cycles after the last fault."),
+        ("Loss of Interest", "A site with feedback and a counter stops after exactly `k` needless cycles."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {

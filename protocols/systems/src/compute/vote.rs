@@ -129,6 +129,11 @@ impl Registration for Voting {
         decimal("accepted_wrong", "the share of accepted results that are wrong"),
         decimal("copies", "copies that the server sent per unit, once all units are accepted"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Quorum of Hosts", "The votes for an accepted result come from different hosts."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
         check_range("quorum", parameters.quorum, 1..=100)?;

@@ -100,6 +100,11 @@ impl Registration for AllReduce {
         decimal("traffic", "the values that a worker sent on average, in gradients"),
         time("completion", "the time until all workers have the sum"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Exact Sum", "Every worker ends with the sum of all gradients."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
         check_range("nodes", nodes, 2..=512)?;

@@ -222,6 +222,12 @@ impl Registration for FederatedAveraging {
         decimal("reports", "clients that reported in time, per round"),
         count("uploads", "messages with raw data"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Raw Data Stays Local", "No client sends its examples."),
+        ("Exact Average", "A round averages one update of each of its clients, and each of these updates is from that round."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Config>>, String> {
         check_range("nodes", nodes, 2..=1_000)?;

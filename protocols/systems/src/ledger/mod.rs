@@ -69,6 +69,12 @@ impl Registration for Ledger {
         count("deepest", "the most blocks that one reorganisation undid"),
         count("reversed", "confirmed payments that a reorganisation removed"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Money Conserved", "At every miner, the accounts hold the initial coins and one reward for each block of the chain."),
+        ("No Double Spend", "Each payment in a block is the next payment of its payer, and the payer's balance covers it."),
+        ("Most Work", "An honest miner knows no chain with more work than its own."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
         parameters.check(nodes)?;

@@ -90,6 +90,14 @@ impl Registration for Placement {
         decimal("peak", "keys of the fullest server, divided by the mean"),
         decimal("moved", "share of the keys that move when a server joins"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("No Key Lost", "A server deletes keys only when their new server has them in its journal."),
+        ("Keys At Their Owners", "In the end, each key is at the server to which the scheme assigns it."),
+        ("Minimal Movement", "With `ring` and `rendezvous`, keys move only to the server that joins."),
+        ("Bounded Load", "With `bounded`, no server has more keys than its capacity when the keys have moved."),
+        ("Journal Assertions", "A restart would restore the keys that a server has."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let servers = nodes.saturating_sub(2);

@@ -2,7 +2,7 @@
 //!
 //! A part is a group of equal nodes of one kind, such as a source of requests, a balancer, a server or a cache. All parts
 //! exchange the same requests and replies, so any part can call any other. `compose.rs` reads the parts, each kind has a
-//! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out. `docs/reference/service-statistics.md` has the
+//! file, and `calls.rs` has what all callers share: timeouts, retries, hedging and fan-out. `docs/learn/systems/services.md` has the
 //! formulas and the invariants.
 //!
 //! **System model:** nodes crash and restart, and links lose, duplicate and reorder messages. Only stores, brokers,
@@ -108,6 +108,26 @@ impl Registration for Service {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = statistics::ALL;
     const PART_STATISTICS: &'static [Statistic] = meter::ALL;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Conservation", "Each request is in one place, no limit is exceeded, and no worker is idle while requests wait."),
+        ("Retry Limit", "No call exceeds its `retries` or its `budget`."),
+        ("One Probe", "A half-open breaker lets only one call pass."),
+        ("No Late Work", "No server begins a request after its deadline."),
+        ("Rate Limit", "A limiter admits at most `burst` + `rate` × `window` requests in any window."),
+        ("Effect Once", "An idempotent store applies each write once, unless an at-least-once broker feeds it."),
+        ("No Lost Write", "Each write that has succeeded is on the disk of its store or broker."),
+        ("Never Oversold", "A store sells no more than its stock."),
+        ("Purged Stays Purged", "A cache serves no version whose purge it has received."),
+        ("Freshness", "A cache serves no version that was replaced more than `ttl` + `stale_while_revalidate` ago."),
+        ("Revocation", "A guard admits no request that arrives more than `remember` after the revocation of its token."),
+        ("No Replay", "A guard admits each signed attempt once."),
+        ("Halt on Failure", "No wave of a rollout starts after too many devices have failed."),
+        ("No Lost Reading", "Each reading is on its device, or on the disk of its store or broker."),
+        ("Recall Is Final", "A device that has confirmed a recall never runs the update."),
+        ("Site Autonomy", "A server with `fallback` takes back each request that it could not offload."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         compose::configs(&parameters.parts, nodes)

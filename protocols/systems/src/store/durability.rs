@@ -64,9 +64,9 @@ impl Rate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// λ: the rate at which each copy fails.
+    /// The rate λ per second at which each copy fails. A duration such as `10s` gives the mean time in place of the rate.
     failure: Rate,
-    /// μ: the rate at which one repair ends. With 0, nothing is repaired.
+    /// The rate μ per second at which one repair ends, or its mean time. With 0, nothing is repaired.
     repair: Rate,
     /// Whether all missing copies are repaired at the same time. Otherwise one is repaired after the other.
     parallel: bool,
@@ -226,6 +226,10 @@ impl Registration for Durability {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] =
         &[decimal_in("lifetime", "s", "time until no copy is left")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Counted Copies Exist", "While no message is in flight, the master counts exactly the copies that exist."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_range("copies", nodes.saturating_sub(1), 1..=100)?;

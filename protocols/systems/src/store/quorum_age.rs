@@ -195,6 +195,10 @@ impl Registration for QuorumAge {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] =
         &[decimal("stale", "reads that returned none of the last `age` writes")];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Reads Return the Newest Copy", "No replica that a read has asked has a newer version than the read returns."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_range("reads", parameters.reads, 1..=nodes)?;

@@ -28,6 +28,7 @@ impl Registration for Ring {
         decimal("stale", "reads that missed a write which was acknowledged before they began"),
         super::SUCCEEDED,
     ];
+    const INVARIANTS: &'static [(&'static str, &'static str)] = Dynamo::INVARIANTS;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         Dynamo::set_up(parameters, nodes)

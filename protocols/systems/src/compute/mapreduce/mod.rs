@@ -227,6 +227,11 @@ impl Registration for MapReduce {
         count("backup_tasks", "backup executions that the master started"),
         count("reruns", "completed map tasks whose output was lost"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Sequential Output", "The output has the same word counts that one machine finds in the whole text."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
         check_range("nodes", nodes, 2..=500)?;

@@ -93,6 +93,12 @@ impl Registration for WorkQueue {
         decimal("parked", "the share of jobs that end as dead letters"),
         count("fenced", "reads and writes that the store refused for their token"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Effect Once", "Each job takes effect at the store at most once."),
+        ("No Job Lost", "Each acknowledged job has a stored result."),
+        ("Peer Assertions", "No crash of the queue or of the store takes back a token or a fence that a worker was told of."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
         check_range("nodes", nodes, 3..=1_000)?;

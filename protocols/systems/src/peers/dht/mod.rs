@@ -46,7 +46,7 @@ enum Algorithm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// The routing algorithm.
+    /// The routing algorithm: `chord` or `kademlia`.
     algorithm: Algorithm,
     /// The length of identifiers. If absent, it follows from the number of nodes.
     bits: Option<u32>,
@@ -164,6 +164,18 @@ impl Registration for Dht {
     const PROBES: &'static [&'static str] = &[];
     const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = statistics::ALL;
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("One Ordered Ring", "In Chord, every member has a running successor, and these successors form one cycle that goes around the ring once."),
+        ("Ideal Ring", "Once Chord has settled, every node knows its true successor and predecessor."),
+        ("Correct Owner", "Once Chord has settled, a look-up finds the true owner of its key."),
+        ("Closest Nodes", "Once Kademlia has settled, a look-up finds the `bucket` nodes that are closest to its key."),
+        ("Live Contacts Stay", "Kademlia evicts a contact only after that contact has failed to answer."),
+        ("Copied Before Deleted", "A node deletes a value only when `replicas` other nodes have stored it."),
+        ("Values At Their Owners", "Once the network has settled, a get finds each value that has survived. In the end, exactly the owners of a value \
+            have it."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { span, period, timeout, full, .. } = *parameters;

@@ -154,6 +154,12 @@ impl Registration for Swarm {
             "how much later than the others a free rider has the file; negative if earlier",
         ),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Genuine Pieces", "Every piece that a peer stores equals that piece of the original file."),
+        ("Choked Peers Wait", "With `bittorrent`, a node serves only the neighbours that it has unchoked, and unchokes at most `slots` + 1 of them."),
+        ("Journal Assertions", "A restart would restore each piece that a peer has."),
+    ];
 
     fn set_up(
         parameters: &Parameters,

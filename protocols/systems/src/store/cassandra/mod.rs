@@ -137,6 +137,13 @@ impl Registration for Cassandra {
         count("handoffs", "versions that replicas got from hints"),
         count("read_repairs", "versions that replicas got from read repair"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Replicas Converge", "After a period without writes and faults, all replicas of a key have the same version."),
+        ("Last Write Wins", "A replica replaces a version only by one that wins against it."),
+        ("Strict Quorums Meet", "A read of R replicas finds what an earlier write has left on more than N − R replicas."),
+        ("Journal Assertions", "The versions and hints that a node has, and those that it counts at other nodes, are on disk."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { n, timeout, handoff, hint_life, anti_entropy, grace, .. } = *parameters;

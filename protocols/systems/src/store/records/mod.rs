@@ -166,6 +166,14 @@ impl Registration for Records {
         decimal("unreadable", "records of which no live node has a copy at the end"),
         SUCCEEDED,
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Records Stay in Their Region", "No node has a record of another region, or has heard of its key from another server."),
+        ("Enough Copies Remain", "A server drops a record only if `copies` other servers have stored it."),
+        ("No Record Is Lost", "After the loss of a disk, every acknowledged entry is still on another disk."),
+        ("Reads Return What Was Written", "A read returns only entries that a client has put into that record."),
+        ("Journal Assertions", "The copies that a server counts, at itself and at other servers, are on disk."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { regions, copies, heartbeat, dead_after, batch, .. } = *parameters;

@@ -127,6 +127,11 @@ impl Registration for ReplicaSet {
         service::QUERY_LATENCY,
         service::OUTAGE,
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Committed Entries Survive", "The members agree on the committed entries, and every later primary has them."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_range("nodes", nodes, 2..=50)?;

@@ -150,6 +150,12 @@ impl Registration for Shards {
         count("moves", "shards that another group installed"),
         time("frozen", "mean time for which a moving shard had no serving group"),
     ];
+    #[rustfmt::skip]
+    const INVARIANTS: &'static [(&'static str, &'static str)] = &[
+        ("Committed Entries Survive", "The members of a group agree on the committed entries, and every later leader has them."),
+        ("One History per Shard", "Every copy of a shard is a prefix of one sequence of writes. So a move neither loses nor repeats a write."),
+        ("Journal Assertions", "A restart would restore what a node has in memory."),
+    ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { replicas, shards, batch, heartbeat, .. } = *parameters;
