@@ -1,7 +1,7 @@
 //! A recording of another release opens whole, and is compared by its events, its history and its verdict.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use orrery_harness::Session;
 use orrery_harness::recording::{Comparison, Likeness, Line, Reader, RecordedSession, Source};
@@ -11,6 +11,7 @@ use orrery_sim::plan::ActionKind;
 use serde_json::Value as Json;
 
 use super::{folder, printed};
+use crate::support::Folder;
 
 /// A run of Raft that violates Leader Completeness.
 const VIOLATION: &str = "0.1.8/violation.orrery";
@@ -70,12 +71,13 @@ fn the_recordings_have_each_kind_of_action() {
     }
 }
 
-/// Today's run of [`VIOLATION`], and its lines as a release would write them that has `new` in place of each `old`.
+/// Today's run of a recording of Raft, and its lines as a release would write them that has `new` in place of each `old`.
 fn today(
+    recording: &Path,
     old: &'static str,
     new: &'static str,
 ) -> (Box<dyn Session>, Box<dyn Iterator<Item = Line>>) {
-    let header = Reader::open(&folder().join(VIOLATION)).unwrap().header().clone();
+    let header = Reader::open(recording).unwrap().header().clone();
     let scenario = recorded_scenario(&header, header.text.as_ref().unwrap()).unwrap();
     let case = scenario.case(&registry(), Some(header.seed), &[], &header.bugs).unwrap();
     let subject = registry().get("raft").unwrap().clone();
@@ -86,8 +88,26 @@ fn today(
 }
 
 fn likeness(old: &'static str, new: &'static str) -> Likeness {
-    let reader = Reader::open(&folder().join(VIOLATION)).unwrap();
-    Comparison::new(reader, today(old, new).1).finish().unwrap().0
+    likeness_of(&folder().join(VIOLATION), old, new)
+}
+
+fn likeness_of(recording: &Path, old: &'static str, new: &'static str) -> Likeness {
+    let reader = Reader::open(recording).unwrap();
+    Comparison::new(reader, today(recording, old, new).1).finish().unwrap().0
+}
+
+/// The source can be a page of the manual, and pages move.
+#[test]
+fn the_source_of_a_rule_counts_in_no_release() {
+    let scratch = Folder::private();
+    scratch.typed("run raft/figure-8 --bug R1 --record today.orrery");
+    let of_today = scratch.join("today.orrery");
+    for recording in [&of_today, &folder().join(VIOLATION)] {
+        let moved = likeness_of(recording, r#""source":""#, r#""source":"docs/moved.md, "#);
+        assert_eq!(moved, Likeness::Same, "{}", recording.display());
+    }
+    let renamed = likeness_of(&of_today, r#""rule":""#, r#""rule":"Another "#);
+    assert!(matches!(renamed, Likeness::Different(_)));
 }
 
 #[test]
@@ -128,7 +148,7 @@ fn another_time_node_kind_response_or_verdict_is_another_run() {
 
 /// The recording, with the figure of a release that has `new` in place of each `old`.
 fn illustrated(old: &'static str, new: &'static str) -> RecordedSession {
-    let (twin, lines) = today(old, new);
+    let (twin, lines) = today(&folder().join(VIOLATION), old, new);
     let session = RecordedSession::begin(&folder().join(VIOLATION)).unwrap();
     let mut session = session.illustrated_by(twin, || Some(lines));
     while session.advance(u64::MAX) {}

@@ -2,7 +2,7 @@
 //!
 //! | the recording is of | it is the same run if |
 //! |---|---|
-//! | this release | all events, all changes of state and the whole report are equal |
+//! | this release | all events, all changes of state and the report are equal, except for the source that a failure cites |
 //! | another release | the events have the same times, nodes and kinds, and the clients' history and the verdict are the same |
 //!
 //! Digests, private names and sentences may change between releases, so they do not count then.
@@ -194,6 +194,10 @@ impl Comparison {
             result["stats"] = json!(end.stats);
             // The token says how the run was asked for, and nothing about its result.
             result["token"] = Json::Null;
+            // The source of a rule can be a page of the manual, which may move.
+            if let Some(source) = result.pointer_mut("/violation/source") {
+                *source = Json::Null;
+            }
             result
         };
         let recorded = result(self.reader.end().expect("the reader is after the last event"));
