@@ -40,72 +40,76 @@ const CHECKER: [(&str, &str); 1] =
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Parameters {
-    /// The program and its arguments.
+    /// The program that each node runs, with its arguments.
     pub command: Option<Words>,
-    /// The folder in which the files of the command are; that of the scenario if absent.
+    /// The folder that has the files of the command. The default is the folder of the scenario.
     pub folder: Option<String>,
-    /// The groups of nodes, each with its own program and faults. The first one begins at n1.
+    /// The groups of nodes, each with its own program and faults, as in the top-level key `groups`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<Group>,
-    /// Any table. Nodes in turns get it with `init`.
+    /// A table of your own, which each node that takes turns gets in its `init` message.
     pub config: Option<Map<String, Json>>,
-    /// Tables for n1, n2 and so on, whose keys replace those of `config`. A list that is too short is repeated.
+    /// One table for each of n1, n2 and so on, whose keys replace those of `config`. A list that is too short is repeated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node_configs: Option<Vec<Map<String, Json>>>,
-    /// Whether a program for Maelstrom in Python, Node.js or Go is made to take turns.
+    /// With `true`, an unmodified node for Maelstrom in Python, Node.js or Go runs in simulated time.
     pub turns: Option<bool>,
     /// The part of MIT's Raft lab whose rules apply. The command is then the folder of a solution.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub raft_lab: Option<crate::lab::Part>,
-    /// The same for a part of MIT's key/value labs.
+    /// The part of MIT's key/value labs whose rules apply. The command is then the folder of a solution.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kv_lab: Option<crate::lab::Part>,
-    /// Whether the program is not offered turns, and runs as under Maelstrom.
+    /// With `true`, the program is not offered turns, and runs in real time, as under Maelstrom.
     pub real_time: Option<bool>,
-    /// Whether one more node runs lin-kv, seq-kv, lww-kv and lin-tso; true if there is a workload.
+    /// With `true`, one more node runs Maelstrom's services lin-kv, seq-kv, lww-kv and lin-tso. This is the default if there is a
+    /// workload.
     pub services: Option<bool>,
-    /// Whether the turns of each run are taken again and compared; true if absent.
+    /// With `true`, the turns of each run are taken again and compared, to check that the nodes are deterministic. This is the
+    /// default.
     pub verify: Option<bool>,
-    /// The real time that a turn may take, 5s if absent. The start may take twice as long.
+    /// The real time for which a handler may compute or sleep. The start may take twice as long. The default is 5 s.
     pub turn_limit: Option<Duration>,
-    /// How far a run in real time may fall behind the clock before it ends without a verdict; 1s if absent.
+    /// A run in real time ends without a verdict if it falls this far behind the clock. The default is 1 s.
     pub lag_limit: Option<Duration>,
-    /// The memory of a process, in MiB.
+    /// The memory that a node may use, in MiB. The default is 1024.
     pub memory_limit: Option<u32>,
-    /// The CPU time of a process in one run, in seconds.
+    /// The processor time that a node may use in one run, in seconds. The default is 120.
     pub cpu_limit: Option<u32>,
-    /// The only paths that a node may read, besides installed software and the folder of its group; any path if absent.
+    /// The only paths that a node may read, besides installed software and the folder of its group. By default, it may read any path.
     pub readable: Option<Vec<PathBuf>>,
-    /// The same for the checker.
+    /// The only paths that the checker may read, besides installed software and its own folder. By default, it may read any path.
     pub checker_readable: Option<Vec<PathBuf>>,
-    /// Paths that do not count as installed software, wherever they are.
+    /// The paths that stay closed even if they lie among installed software.
     pub unreadable: Option<Vec<PathBuf>>,
-    /// A program that judges each run, and its arguments.
+    /// A program that judges each run, with its arguments.
     pub checker: Option<Words>,
-    /// The folder in which the files of the checker are; that of the scenario if absent.
+    /// The folder that has the files of the checker. The default is the folder of the scenario.
     pub checker_folder: Option<String>,
-    /// The rules that the checker applies; all of its rules if absent.
+    /// The names of the rules that the checker applies, in this order. By default, it applies all.
     pub rules: Option<Vec<String>>,
-    /// Any table. The checker gets it with each run.
+    /// A table of your own, which the checker reads as `run.config`.
     pub checker_config: Option<Map<String, Json>>,
-    /// Whether the checker is told each message that arrives.
+    /// With `true`, the checker gets a fact for each message that arrives.
     pub checker_sees_messages: Option<bool>,
-    /// Whether the checker is told the records that become durable.
+    /// With `true`, the checker gets a fact for each completed sync and each crash, and so learns which records are durable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub checker_sees_journals: Option<bool>,
-    /// For types in the clients' `mix`: the keys of such a request, each with the values that it is drawn from.
+    /// For each type of request in the clients' `mix`, the keys of such a request, each with the values that it is drawn from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_values: Option<RequestValues>,
-    /// Whether all clients use the same values, each twice in a row. If absent, no two requests have the same.
+    /// With `true`, all clients use the same values, each twice in a row. By default, no two requests have the same value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub equal_values: Option<bool>,
-    /// For types of requests: the types that a reply may have, each with the fields that it needs.
+    /// For each type of request, the types that a reply may have, each with the fields that it needs, as in `replies.get.get_ok =
+    /// ["value"]`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replies: Option<crate::replies::Replies>,
-    /// For types of requests: the keys whose values a client takes from its earlier replies.
+    /// For each type of request, the keys whose values a client takes from its earlier replies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_replies: Option<FromReplies>,
-    /// Whether each client always asks the same node first; true if there is a workload.
+    /// With `true`, each client asks its own node first, and not the one that responded last. This is the default if there is a
+    /// workload.
     pub bound_clients: Option<bool>,
     /// The event after which `crash_node` crashes, for one second.
     pub crash_event: Option<u64>,
@@ -113,29 +117,30 @@ pub(crate) struct Parameters {
     pub crash_node: Option<NodeId>,
     /// The workload of Maelstrom that generates and checks the clients' operations.
     pub workload: Option<String>,
-    /// Whether Maelstrom's own rules, pace of requests and measurements apply.
+    /// With `true`, the test is judged, paced and measured as Maelstrom does it.
     pub as_maelstrom: Option<bool>,
-    /// The names of the nodes in the program. They count up from n0 or from n1.
+    /// The names that the nodes have in the program. They count up from n0 or from n1.
     pub node_names: Option<Words>,
-    /// The faults that come and go: partition, kill, pause.
+    /// The faults that come and go, which are any of `partition`, `kill` and `pause`.
     pub nemesis: Option<Words>,
-    /// The mean time in seconds between two actions of the nemesis; 10 if absent.
+    /// The mean time in seconds between a fault of the nemesis and its end. The default is 10.
     pub nemesis_interval: Option<Millionths>,
-    /// The distribution of the latency around its mean: constant, uniform or exponential.
+    /// The distribution of the latency around its mean, which is `constant`, `uniform` or `exponential`. The default is `constant`.
     pub latency_dist: Option<String>,
-    /// The time in seconds that nodes get to converge before the final reads; 10 if absent.
+    /// The time in seconds that nodes get to converge before the final reads. The default is 10.
     pub settle: Option<Millionths>,
-    /// The neighbours that a broadcast is told: grid, line, total, tree2, tree3 or tree4.
+    /// The neighbours that the nodes of the workload `broadcast` are told: `grid`, `line`, `total`, `tree2`, `tree3` or `tree4`. The
+    /// default is `grid`.
     pub topology: Option<String>,
-    /// The share of operations that must succeed: `total`, or a number from 0 to 1.
+    /// The share of operations that must succeed, which is `total` or a number from 0 to 1.
     pub availability: Option<Json>,
-    /// The isolation levels that transactions must have.
+    /// The isolation levels that transactions must have. The default is `strict-serializable`.
     pub consistency_models: Option<Words>,
-    /// The number of keys that are in use at one time.
+    /// The number of keys that are in use at one time. The default depends on the workload.
     pub key_count: Option<u32>,
-    /// The largest number of steps in a transaction.
+    /// The largest number of steps in a transaction. The default is 4.
     pub max_txn_length: Option<u32>,
-    /// The number of writes after which a key is replaced.
+    /// The average number of writes after which a key is replaced. The default depends on the workload.
     pub max_writes_per_key: Option<u32>,
 }
 

@@ -54,26 +54,27 @@ const COMMON: &[&str] = &[
 pub(super) struct Parameters {
     #[serde(skip)]
     pub common: Common,
-    /// One command for each node, in place of `command`.
+    /// One command for each node, in place of `command`. The command `true` runs nothing.
     pub commands: Option<Vec<String>>,
     /// Text that is added to each node's command. An assignment passes its arguments in this way.
     pub arguments: Option<String>,
     /// A command that all machines run once, without faults. Each seed starts from the disks that it leaves.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub setup: Option<String>,
-    /// The simulated time that `setup` may take; 60s if absent.
+    /// The simulated time that `setup` may take. The default is 60 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub setup_limit: Option<Duration>,
     /// The command of a program that reads requests and prints replies, one JSON body to a line.
     pub client: Option<String>,
-    /// The folder in which the files of the client are; that of the scenario if absent.
+    /// The folder that has the files of the client. The default is the folder of the scenario.
     pub client_folder: Option<String>,
-    /// Whether a client from another folder is out of the reach of the node's processes. If absent, it is only in assignments.
+    /// With `true`, a client from another folder is out of the reach of the node's processes. This is the default only in
+    /// assignments.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub isolate_client: Option<bool>,
-    /// For each node, the ports of `localhost` that lead to it.
+    /// For each node, the ports of `localhost` that lead to it, as in `[[5001], [5002]]`. By default, each node has its own ports.
     pub ports: Option<Vec<Vec<u16>>>,
-    /// For each node, its further host names or IPv4 addresses.
+    /// For each node, its further host names or IPv4 addresses, as in `[["db", "10.0.0.1"], ["web"]]`.
     pub hosts: Option<Vec<Vec<String>>>,
     /// The files and folders that nodes see besides installed software and their own folder.
     pub readable: Option<Vec<PathBuf>>,
@@ -82,39 +83,42 @@ pub(super) struct Parameters {
     /// For each field of the state, a regular expression that captures its value in a printed line, or a key and a value.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub fields: BTreeMap<String, String>,
-    /// How many machines random faults may take down at once. If absent, a minority, or all in a power failure.
+    /// The largest number of machines that random faults may take down at once. The default is a minority, or all in a power failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub down_at_most: Option<u32>,
-    /// When a command that has ended is started again; never if absent.
+    /// This says when a command that has ended is started again. The default is `none`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<Policy>,
-    /// The time before that start, and before the one after a termination; 1s if absent.
+    /// The time before a supervisor starts a command again, and before the start after a termination. The default is 1 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub restart_delay: Option<Duration>,
-    /// The time from `SIGTERM` to the kill; 10s if absent.
+    /// The time from `SIGTERM` until the processes are killed. The default is 10 s.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub grace: Option<Duration>,
-    /// Whether each crash kills the processes, is a power failure, or begins with `SIGTERM`. If absent, the seed draws one of the first two.
+    /// Each crash kills the processes (`kill`), is a power failure (`power`), or begins with `SIGTERM` (`term`). By default, the seed
+    /// draws one of the first two.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub crash_kind: Option<CrashKind>,
-    /// The rules for what survives a power failure; ext4 if absent.
+    /// The rules for what survives a power failure. `posix` also loses a synced file whose folder was not synced. The default is
+    /// `ext4`.
     pub file_system: Option<FileSystem>,
-    /// Whether a read of TCP may return only a part of what has arrived; false if absent.
+    /// With `true`, any read of TCP may return only a part of what has arrived.
     pub short_reads: Option<bool>,
-    /// Whether each system call is shown at its event.
+    /// With `true`, each event lists its system calls. The run stays the same.
     pub show_calls: Option<bool>,
-    /// The processor time for which a thread may run without a system call; 2s if absent.
+    /// The processor time for which a thread may run without a system call. The default is 2 s.
     pub spin_limit: Option<Duration>,
-    /// The most MiB that a file stores, without its holes; 256 if absent.
+    /// The largest size of a file in MiB, without its holes. The default is 256.
     pub file_limit: Option<u32>,
-    /// The most processes and threads of a machine; 1024 if absent.
+    /// The largest number of processes and threads on a machine. The default is 1024.
     pub thread_limit: Option<u32>,
-    /// More messages than this make the verdict unknown. If absent, an assignment limits their rate.
+    /// A run with more messages than this gets the verdict unknown. By default, only an assignment limits their rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message_budget: Option<u64>,
-    /// Whether each run is repeated and compared, or none. If absent, failures and the first seed of a sweep are.
+    /// With `true`, each run is repeated and compared, and with `false`, none is. By default, failing runs and the first seed of a
+    /// sweep are repeated.
     pub verify: Option<bool>,
-    /// It has no effect, because there is one kernel. Files of earlier releases have it.
+    /// This key has no effect, and is accepted so that files of earlier releases open.
     #[serde(skip_serializing)]
     kernel_revision: Option<u32>,
 }

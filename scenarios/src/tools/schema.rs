@@ -113,7 +113,7 @@ tables! {
         "burst": keys::BURST.schema(),
         "bandwidth": keys::BANDWIDTH.schema(),
         "topology": with_words(&keys::PLAIN_TOPOLOGIES, &keys::TOPOLOGY, None),
-        "geography": either("The locations of the nodes, which determine the latencies.", &[keys::CLOUD.schema(), keys::RACKS.schema(), keys::PLACES.schema()]),
+        "geography": either("The locations of the nodes, which determine the latencies in place of `link.latency`.", &[keys::CLOUD.schema(), keys::RACKS.schema(), keys::PLACES.schema()]),
         "link": keys::LINK.schema(),
         "link_override": keys::LINK_OVERRIDE.schema(),
         "clock": keys::CLOCK.schema(),

@@ -8,8 +8,6 @@ use serde_json::{Map, Value as Json, json};
 #[derive(Clone)]
 pub(crate) struct Key {
     pub name: &'static str,
-    /// What a table with only this key means, if each key is an alternative.
-    pub alone: &'static str,
     pub schema: Arc<dyn Fn() -> Json + Send + Sync>,
 }
 
@@ -18,7 +16,7 @@ impl Key {
         name: &'static str,
         schema: impl Fn() -> Json + Send + Sync + 'static,
     ) -> Self {
-        Self { name, alone: "", schema: Arc::new(schema) }
+        Self { name, schema: Arc::new(schema) }
     }
 }
 
@@ -45,17 +43,16 @@ impl Keys {
 
     /// A table for each key.
     pub(crate) fn alternatives(&self) -> Vec<Json> {
-        let alone = |key: &Key| table(key.alone, &[key.name], json!({ key.name: (key.schema)() }));
+        let alone = |key: &Key| table(self.about, &[key.name], json!({ key.name: (key.schema)() }));
         self.all.iter().map(alone).collect()
     }
 }
 
-/// A list of keys: `"name": schema`, or `"name"("what it means alone"): schema`.
+/// A list of keys, each as `"name": schema`.
 macro_rules! keys {
-    ($($name:tt $(($alone:literal))? : $schema:expr),+ $(,)?) => {
+    ($($name:tt : $schema:expr),+ $(,)?) => {
         vec![$($crate::format::keys::declare::Key {
             name: $name,
-            alone: concat!("" $(, $alone)?),
             schema: std::sync::Arc::new((|| $schema) as fn() -> serde_json::Value),
         }),+]
     };

@@ -9,6 +9,7 @@ use super::declare::{
     Key, described, either, flag, keys, list, reference, tables, text, texts, whole,
 };
 use crate::format::property_test::MIX_OF_TEST;
+use crate::format::read::{EVENT_BUDGET, NODES_MAX};
 use crate::format::short_keys::Kind as FaultKind;
 
 /// The key, at the top level, among the parameters, in `new_version` and in `check`.
@@ -20,45 +21,45 @@ pub(crate) const WITHOUT_BUGS: &str = "without_bugs";
 
 tables! {
     SCENARIO("What happens to a distributed system, and what is judged. Any string may mention a variable of `knobs`: \"$outage * 2\".") = keys! {
-        "format": json!({ "enum": [1, 2], "description": "The version of this format; 1 and 2 mean the same. Without it, the file starts from the base of its protocol." }),
-        "title": text("What happens, in one line."),
-        "about": text("What to watch for."),
+        "format": json!({ "enum": [1, 2], "description": "The version of the file format; 1 and 2 mean the same. A file without this key starts from the defaults of its protocol." }),
+        "title": text("The title, which says in one line what happens. The default is the name of the file."),
+        "about": text("A paragraph that tells the reader what to watch for."),
         "protocol": protocol(),
-        "command": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of the protocol `process` or `linux`, with paths relative to this file." }),
-        "commands": json!({ "type": "array", "items": { "type": "string" }, "description": "One command for each node of the protocol `linux`." }),
-        "setup": text("The command that prepares the disks of the protocol `linux`, once for all seeds."),
-        "client": text("The program that carries out the requests of the protocol `linux`."),
-        "checker": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process` or `linux`." }),
-        "nodes": whole("How many nodes: n1 to nN. A file with `format` needs it, unless it has groups, or the parameters list parts."),
-        "seed": whole("The default seed. It determines all random values."),
-        "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
-        "stop_at": described("duration", "The end of the run, in simulated time."),
-        "event_budget": whole("More events than this make the verdict unknown."),
-        "relative_folders": flag("Whether the parameters `folder` and `checker_folder` are relative to this file, and not to the current folder."),
+        "command": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "The program that each node runs, for the protocols `process` and `linux`. Its paths are relative to this file." }),
+        "commands": json!({ "type": "array", "items": { "type": "string" }, "description": "For the protocol `linux`, one command for each node, in place of `command`." }),
+        "setup": text("For the protocol `linux`, a command that prepares the disks, once for all seeds."),
+        "client": text("For the protocol `linux`, the program that carries out the clients' requests."),
+        "checker": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run, for the protocols `process` and `linux`." }),
+        "nodes": whole(&format!("The number of nodes, at most {NODES_MAX}. They are called n1, n2 and so on. A file with `format` needs this key, unless it has groups, or its parameters list parts.")),
+        "seed": whole("The seed of all random values, unless the command names another. The default is 1."),
+        "one_seed": flag("With `true`, only the run of `seed` must have the expected verdict, and a sweep says so."),
+        "stop_at": described("duration", "The end of the run, in simulated time. A file with `format` needs this key, unless a swarm chooses the end."),
+        "event_budget": whole(&format!("A run with more events than this gets the verdict unknown. At most 1000 events of connections count. The default is {EVENT_BUDGET}.")),
+        "relative_folders": flag("With `true`, the parameters `folder` and `checker_folder` are relative to this file. By default, they are relative to the current folder."),
         "knobs": json!({
             "anyOf": [{ "type": "object" }, { "const": false }],
-            "description": "Named values for `--set NAME=VALUE`, mentioned as `$NAME` in any string. With `false`, all strings are literal.",
+            "description": "The variables of the file. Any string can refer to one as `$NAME`, and `--set NAME=VALUE` changes it. With `false`, `$` is an ordinary character.",
             "additionalProperties": { "type": ["string", "number", "boolean"] },
         }),
-        "settings": list(SETTING.schema(), "Up to three settings that are offered beside the run."),
+        "settings": list(SETTING.schema(), "Up to three settings that the reader is invited to change. The debugger and the web app have a control for each."),
         "numbers": list(
             json!({ "anyOf": [statistic(), NUMBER.schema()] }),
-            "Up to three statistics that show the effect of the settings; by default the first of `check.stats`.",
+            "Up to three statistics that show the effect of the settings. The default is the first three of `check.stats`.",
         ),
-        "parameters": json!({ "type": "object", "description": "The protocol's own parameters." }),
+        "parameters": json!({ "type": "object", "description": "The protocol's own parameters. Those that are absent have the protocol's defaults." }),
         "new_version": json!({ "type": "object", "description": "The parameters that an upgrade replaces. Swarms and hunts then draw upgrades and rollbacks." }),
         "bugs": texts("The planted bugs that are on in every run, in addition to those of `--bug`."),
-        "tie": json!({ "enum": ["fifo", "shuffled"], "description": "The order of simultaneous events: as they were scheduled, or drawn from the seed." }),
+        "tie": json!({ "enum": ["fifo", "shuffled"], "description": "The order of events at the same nanosecond. With the default `fifo`, they happen as they were scheduled. With `shuffled`, the seed draws their order." }),
         "topology": reference("topology"),
         "geography": reference("geography"),
-        "link": described("link", "The settings of all links."),
-        "links": list(reference("link_override"), "Links with settings of their own; what they do not set is as in `link`."),
-        "clocks": list(reference("clock"), "Clocks that are not perfect."),
+        "link": described("link", "The settings of all links. By default, a link delivers each message at once."),
+        "links": list(reference("link_override"), "Links with settings of their own. What an entry does not set is as in `link`, and later entries take precedence."),
+        "clocks": list(reference("clock"), "The clocks that differ from true time. All other clocks are perfect."),
         "disk": reference("disk"),
         "clients": json!({ "anyOf": [reference("clients"), whole("Short for `clients.count`.")] }),
         "swarm": reference("swarm"),
         "liveness": either(
-            "Whether a core of nodes must make progress alone after the faults. With `harsh`, other nodes can still reach some of its members.",
+            "With `true`, only a core of nodes is repaired after the faults, and must reach the goals alone. With `harsh`, the other nodes can still reach some members of the core.",
             &[json!({ "type": "boolean" }), json!({ "const": "harsh" }), LIVENESS.schema()],
         ),
         "administration": ADMINISTRATION.schema(),
@@ -66,121 +67,121 @@ tables! {
         "play": PLAY.schema(),
         "saved": json!({ "type": "object", "description": "The messages and events of a failing run. Orrery writes them, and follows them when the code has changed." }),
         "expect": EXPECT.schema(),
-        "notes": list(NOTE.schema(), "The narration of the run."),
-        "plan": list(reference("item"), "The faults and requests of the run."),
+        "notes": list(NOTE.schema(), "The sentences with which the report and the debugger narrate the run."),
+        "plan": list(reference("item"), "The faults and requests of the run. Each item has one trigger and one action."),
         "compare": compared(),
-        "duration": described("duration", "Short for `stop_at`."),
-        "latency": of_all_links("law", "Short for `link.latency`."),
-        "loss": of_all_links("probability", "Short for `link.loss`."),
-        "random_faults": flag("Whether the seed draws the protocol's usual faults."),
-        "victim": text("The node or role that a fault hits if it names none."),
-        "at_work": text("The predicate at which a fault happens if it names no time."),
+        "duration": described("duration", "This key is short for `stop_at`."),
+        "latency": of_all_links("law", "This key is short for `link.latency`. With a time, as in `300ms@2s..5s`, it adds a delay during that time."),
+        "loss": of_all_links("probability", "This key is short for `link.loss`. With a time, as in `50%@2s..5s`, it loses messages during that time."),
+        "random_faults": flag("With `true`, the seed draws the protocol's usual random faults."),
+        "victim": text("The node or role that a fault such as `crash = true` hits if it names none. The protocol has a default."),
+        "at_work": text("The predicate at which a fault such as `crash = true` happens if it names no time. The protocol has a default."),
     }, FaultKind::OF_NODES.map(short_fault).to_vec(), keys! {
-        GROUPS: either("The groups of nodes of the protocol `process` or `linux`, by their names. The first one begins at n1.", &[
+        GROUPS: either("Several kinds of node, each with its own program, for the protocols `process` and `linux`. The first group begins at n1.", &[
             json!({ "type": "object", "additionalProperties": GROUP.schema() }),
             list(NAMED_GROUP.schema(), "The same as a list."),
         ]),
     };
     GROUP("A group.") = keys! {
-        "count": whole("The number of its nodes; 1 by default."),
-        "command": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "Their program, with paths relative to this file; the scenario's `command` by default." }),
-        "folder": text("The folder of the command's files, if it is not that of this file."),
-        "config": json!({ "type": "object", "description": "Keys that replace those of `parameters.config`." }),
-        "faults": list(json!({ "enum": ["crash", "pause", "clock", "disk", "wipe", "rot"] }), "The random faults that its nodes may get; all by default."),
-        "down_at_most": whole("How many of its nodes random faults may take down at once; by default a minority, and at least one."),
-        "supervisor": json!({ "enum": ["none", "on-failure", "always"], "description": "When a `linux` machine starts its ended command again." }),
+        "count": whole("The number of nodes in the group. The default is 1."),
+        "command": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of these nodes, with paths relative to this file or to `folder`. The default is the scenario's `command`." }),
+        "folder": text("The folder that has the command's files. The default is the folder of this file."),
+        "config": json!({ "type": "object", "description": "For the protocol `process`, keys that replace those of `parameters.config` for these nodes." }),
+        "faults": list(json!({ "enum": ["crash", "pause", "clock", "disk", "wipe", "rot"] }), "The random faults that these nodes may get. By default, they may get all faults of the swarm."),
+        "down_at_most": whole("The largest number of these nodes that random faults may take down at once. The default is a minority, and at least one."),
+        "supervisor": json!({ "enum": ["none", "on-failure", "always"], "description": "For the protocol `linux`, this says when a command that has ended is started again. The default is `parameters.supervisor`." }),
     };
-    NAMED_GROUP("A group.", "name") = GROUP.all.clone(), keys! { "name": text("Its name.") };
+    NAMED_GROUP("A group.", "name") = GROUP.all.clone(), keys! { "name": text("The name of the group, if the groups are written as a list.") };
     SETTING("A setting.", "key", "values") = keys! {
-        "key": text("A key that `--set` takes."),
-        "label": text("What people read in place of the key."),
-        "values": list(json!({ "type": ["string", "number", "boolean"] }), "The scenario's own value, and then those to try."),
+        "key": text("The setting, which can be any key that `--set` takes."),
+        "label": text("The text that people read in place of the key."),
+        "values": list(json!({ "type": ["string", "number", "boolean"] }), "The scenario's own value, and then the values to try. Write a table as a string. For an optional parameter that is absent, the first value only describes what applies."),
     };
     NUMBER("A statistic with a label.", "stat") = keys! {
         "stat": statistic(),
-        "label": text("What people read in place of the name."),
+        "label": text("The text that people read in place of the statistic's name."),
     };
     LIVENESS("The time at which the core is healed, if there is no swarm.", "at") = keys! {
-        "at": described("duration", "When a core is healed and all others are shut out."),
-        "harsh": json!({ "type": "boolean", "description": "Whether other nodes can still reach some members of the core." }),
+        "at": described("duration", "The time at which a core of nodes is repaired, and all other nodes are shut out."),
+        "harsh": json!({ "type": "boolean", "description": "With `true`, the other nodes can still reach some members of the core." }),
     };
-    ADMINISTRATION("Changes of members, and other requests of administrators.") = keys! {
-        "requests": list(json!({ "type": ["object", "string"] }), "The operations that swarms and hunts draw, with random nodes in place of those that they name. Checkers pass over their kinds."),
+    ADMINISTRATION("The requests of administrators, such as changes of the members, that swarms and hunts draw.") = keys! {
+        "requests": list(json!({ "type": ["object", "string"] }), "The operations that swarms and hunts draw, with random nodes in place of those that they name. Checkers ignore operations of these kinds."),
         "members": one_or_more_texts("The fields in which a node lists the members. Goals need a majority of each list."),
     };
     EXPECT("The expected result of the run.") = keys! {
-        "verdict": json!({ "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." }),
+        "verdict": json!({ "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict that the run should have. The default is `pass`." }),
     };
     NOTE("A sentence that is shown when something happens.", "when", "say") = keys! {
-        "when": reference("predicate"),
-        "say": text("The sentence. Words in braces are replaced by fields of the event: `{node}`."),
+        "when": described("predicate", "The sentence is shown once, when this predicate matches."),
+        "say": text("The sentence to show. A word in braces, such as `{node}`, is replaced by that field of the event."),
         WITH: json!({ "type": "object", "description": "The keys of `settings` that the sentence depends on, each with the value or the values for which it is true." }),
         WITHOUT_BUGS: texts("The planted bugs that make the sentence false. With one of them, it is not shown."),
     };
-    PLAY("Free play: in the debugger, the run has no end and its notes repeat.") = keys! {
-        "linearizable": text("The model for which the requests must be linearizable, such as `kv`."),
-        "needs": text("A sentence that says which nodes the protocol needs to make progress."),
-        "requests": list(REQUEST.schema(), "The requests to choose from."),
-        "node_requests": list(REQUEST.schema(), "The requests on a node's card in a browser. That node takes the place of `n1`."),
+    PLAY("With this table, the debugger opens the scenario in free play: the run has no end, and its notes repeat.") = keys! {
+        "linearizable": text("The model, such as `kv`, against which each response is checked. The protocol has a default."),
+        "needs": text("The sentence that is shown while too few nodes can work together. The protocol has a default."),
+        "requests": list(REQUEST.schema(), "The requests that the menu offers. The key `W` makes the first one, and `R` or `V` the second."),
+        "node_requests": list(REQUEST.schema(), "The requests that a node's card offers in the web app. That node takes the place of `n1` in the operation."),
     };
     REQUEST("A request.", "label", "operation") = keys! {
-        "label": text("Its name in the menu."),
-        "operation": json!({ "description": "The operation. In its texts and in the label, `{n}` is the number of the request." }),
+        "label": text("The name of the request in the menu."),
+        "operation": json!({ "description": "The operation that the client invokes. In its texts and in the label, `{n}` is the number of the request." }),
     };
-    CLIENTS("The clients.") = keys! {
-        "count": json!({ "anyOf": [whole("How many: c1 to cN."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] }),
+    CLIENTS("The clients, which send requests to the nodes. A number is short for `clients.count`. By default, there are none.") = keys! {
+        "count": json!({ "anyOf": [whole("The number of clients, at most a million. They are called c1, c2 and so on. `\"2n\"` means two for each node."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] }),
         "mix": json!({
             "anyOf": [{ "type": "object" }, { "const": MIX_OF_TEST }],
-            "description": "The relative frequency of each operation that the clients invoke, or `test` for those of a property test.",
+            "description": "The relative frequency of each operation that the clients invoke, as in `{ put = 1, get = 2 }`, or `test` for those of a property test. Without this key, clients send only what the plan requests.",
             "additionalProperties": whole("Its share."),
         }),
-        "keys": whole("How many keys the operations spread over; 1 by default."),
-        "think": described("law", "How long they pause before each operation."),
-        "rate": json!({ "type": ["number", "string"], "description": "In place of `think`: operations per second of all clients together." }),
-        "timeout": described("duration", "How long they wait for a response before they try the next node."),
-        "patience": described("duration", "How long after its invocation they give up on an operation."),
-        "retry": described("duration", "How long they wait before they follow a redirect."),
-        "entries": list(reference("node"), "The nodes that they ask; the protocol's own choice by default."),
-        "until": described("duration", "The time from which they invoke no new operation."),
+        "keys": whole("The number of keys that the operations use. The default is 1."),
+        "think": described("law", "The pause of a client before each operation. The default is 10 ms."),
+        "rate": json!({ "type": ["number", "string"], "description": "The operations per second of all clients together, with exponential pauses. This key replaces `think`." }),
+        "timeout": described("duration", "After this time without a response, a client sends the operation again, under the same id, to the next of `entries`. The default is 500 ms."),
+        "patience": described("duration", "This long after the invocation, a client gives up on an operation, whose outcome is then unknown. The default is 2 s."),
+        "retry": described("duration", "The pause before a client goes to the node that it was redirected to. The default is 10 ms."),
+        "entries": list(reference("node"), "The nodes or groups to which clients send their requests. By default, the protocol chooses them. A `mix` with several groups needs this key."),
+        "until": described("duration", "From this time on, clients invoke no new operation. By default, they go on until the end of the run."),
     };
-    SWARM("Faults drawn from the seed. Each fault type is off in half of the runs.") = keys! {
-        "from": described("duration", "When faults begin."),
-        "until": described("duration", "When everything heals: the item `quiet`."),
-        "outage": either("How long a single fault lasts at most, or a range from the shortest to the longest.", &[reference("duration"), reference("range")]),
-        "adaptive": flag("With `false`, no fault depends on the timeouts or the requests of the nodes. It is true by default."),
-        "moments": list(reference("predicate"), "The events that targeted faults wait for; the protocol's and derived ones by default."),
-        "rollbacks": json!({ "type": "boolean", "description": "Whether nodes are also rolled back from `new_version`; true by default." }),
+    SWARM("Random faults, which the seed draws. Each type of fault is off in half of the runs.") = keys! {
+        "from": described("duration", "The time at which the faults begin. The default is the start of the run."),
+        "until": described("duration", "The time at which all faults end, and which goals call `quiet`. The default is after two thirds of the run."),
+        "outage": either("The longest time that a single fault lasts, or a range from the shortest to the longest. By default, it follows the nodes' timeouts. With `adaptive = false`, the default is 1 s.", &[reference("duration"), reference("range")]),
+        "adaptive": flag("With `false`, no fault depends on the timeouts or the requests of the nodes. The default is `true`."),
+        "moments": list(reference("predicate"), "The events that the faults of `aimed` wait for. The default is the protocol's moments, and each change of role, write, note, probe, message, timer, sync and restart."),
+        "rollbacks": json!({ "type": "boolean", "description": "A scenario with `new_version` has a rolling upgrade in every run. With `false`, no node is rolled back. The default is `true`." }),
         "swizzles": whole("The largest number of swizzles. A swizzle clogs the links of some nodes one by one, and frees them in another order."),
-        "service": described("duration", "The largest mean time that a slow node needs for an event."),
+        "service": described("duration", "The largest mean time that a slow node needs for an event. The default is 5 ms."),
         "delay": described("duration", "The largest mean of the additional delay of messages."),
-        "bandwidth": reference("bandwidth"),
-        "buggify": flag("Whether nodes take rare paths more often, at some or all of the protocol's sites."),
-        "jump": described("duration", "The largest jump of a wall clock."),
-        "drift": described("drift", "Clocks run at most this much faster or slower."),
-        "workload": json!({ "type": "boolean", "description": "Whether the clients' mix and timeouts are drawn, too." }),
-        "nodes": whole("The smallest number of nodes. The largest is the scenario's `nodes`."),
+        "bandwidth": described("bandwidth", "Links get one to three periods of low bandwidth, from `rate` to sixteen times as much."),
+        "buggify": flag("With `true`, nodes take the rare paths that the protocol has marked with `ctx.buggify`, at some or all of these sites."),
+        "jump": described("duration", "The largest distance of a wall clock's jump. The default is 10 s."),
+        "drift": described("drift", "Each clock gets a random offset, and runs at most this much faster or slower."),
+        "workload": json!({ "type": "boolean", "description": "With `true`, the seed also draws the clients' mix of operations and their timeouts." }),
+        "nodes": whole("The seed draws the number of nodes, from this value up to the scenario's `nodes`."),
     }, Family::ALL.into_iter().filter_map(drawn).collect();
-    CHECK("The properties that are checked.") = keys! {
-        "always": either("The invariants that are checked; `all` by default.", &[json!({ "const": "all" }), texts("")]),
+    CHECK("The properties that are checked. By default, these are all invariants of the protocol, and its clients' history.") = keys! {
+        "always": either("The names of the invariants that are checked after every event. If a run cannot check one that you name, its verdict is unknown. The default is `all`.", &[json!({ "const": "all" }), texts("")]),
     }, INVARIANTS.all.clone(), keys! {
-        "never": one_or_more_texts("What must never happen: a predicate, or several that `then` joins."),
+        "never": one_or_more_texts("Predicates that must never match. `then` joins several predicates into a sequence."),
         "converge": one_or_more_texts("The fields that must become equal at all members after the faults."),
-        "oracles": flag("Whether a run or a hunt fails when a checkpoint resets a durable field or an epoch falls."),
+        "oracles": flag("With `true`, a run or a hunt fails when a checkpoint resets a durable field, or when a node goes back to an earlier epoch."),
         "harmless_suspects": json!({
-            "description": "The kinds of suspects that the protocol intends, such as `late-duplicate/Heartbeat`, or whole oracles.",
+            "description": "The suspects that a hunt should not report, because the protocol intends them. Name one, such as `late-duplicate/Heartbeat`, or a whole kind, such as `epoch`.",
             "type": "array",
             "items": { "type": "string" },
         }),
-        "ignore": texts("Rules after whose violation a run goes on, so that another can fail it. Such a run cannot pass."),
-        "conformance": flag("Whether each call of a handler is checked against the protocol's conformance rules."),
+        "ignore": texts("The properties, other than goals, after whose violation a run goes on, so that another property can fail it. If none does, the verdict is unknown. `hunt --keep-going` writes this key."),
+        "conformance": flag("With `true`, each call of a handler is also checked against the protocol's conformance rules."),
         "history": HISTORY.schema(),
-        "goals": list(reference("goal"), "What must happen in every run."),
-        "sometimes": texts("Probes that some run of a sweep must reach."),
-        "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "Fault types that may change nothing in any run of a sweep."),
-        "stats": texts("The statistics that are shown; all by default."),
+        "goals": list(reference("goal"), "The goals, which say what must happen in every run."),
+        "sometimes": texts("The probes that at least one run of a sweep must reach."),
+        "harmless": list(json!({ "enum": Family::ALL.map(Family::name) }), "The types of fault, such as `clock-jump`, that are allowed to have no effect in any run of a sweep."),
+        "stats": texts("The statistics that the report shows. By default, it shows all."),
         GROUPS: json!({
             "type": "object",
-            "description": "Invariants that hold among the nodes of one group, by its name.",
+            "description": "The table `groups.NAME` has invariants that hold among the nodes of one group. Its keys are `agree`, `durable`, `one_per_epoch`, `leader_has_committed` and `never_decreases`.",
             "additionalProperties": INVARIANTS.schema(),
         }),
     };
@@ -192,37 +193,37 @@ tables! {
         "never_decreases": one_or_more_texts("The fields that a running node must never lower."),
     };
     COMMITTED_LOG("Each text names a field of the nodes' state.", "log", "committed") = keys! {
-        "log": text("A list, or a map from positions to entries."),
-        "committed": text("The last committed position of the log. Without it, `agree` compares all entries."),
-        "compacted": text("The number of entries that were removed from the front of the list."),
-        "first_index": whole("The position of the first element of the list. By default 1, or 0 if the list starts with a dummy entry."),
+        "log": text("The field that holds the log: a list, or a map from positions to entries."),
+        "committed": text("The field that holds the last committed position of the log. Without it, `agree` compares all entries."),
+        "compacted": text("The field that counts the entries that were removed from the front of the list."),
+        "first_index": whole("The position of the first element of the list. The default is 1. Write 0 if the list starts with a dummy entry."),
     };
     AGREEMENT("A `log`, a `value` or a `state`. Each text names a field of the nodes' state.") = COMMITTED_LOG.all.clone(), keys! {
-        "value": text("A decision. It is null while the node knows none."),
-        "state": text("A state machine. It is equal wherever `applied` is."),
-        "applied": text("The last position that was applied to the `state`."),
+        "value": text("The field that holds a decision. It must be null while the node knows none."),
+        "state": text("The field that holds a state machine. Nodes with the same `applied` must have the same state."),
+        "applied": text("The field that holds the last position that was applied to the `state`."),
     };
-    HISTORY("The consistency that the clients' history must have.") = keys! {
-        "linearizable": json!({ "enum": [], "description": "Linearizable against this model." }),
-        "guessed": flag("Whether the nodes may promise less than `linearizable`. A violation then makes the verdict unknown."),
-        "at_once": flag("Whether a run ends at the event that violates linearizability. Otherwise the history is checked at the end."),
-        "model": json!({ "enum": history::all_models().collect::<Vec<_>>(), "description": "The model for a consistency other than linearizability." }),
-        "consistency": text("The consistency, as `orrery check --model list` names it; the model's first by default."),
+    HISTORY("The consistency that the clients' history must have. The default is the model that the protocol states, and `{}` checks none.") = keys! {
+        "linearizable": json!({ "enum": [], "description": "The history must be linearizable against this model, such as `kv` for a key-value store." }),
+        "guessed": flag("With `true`, the nodes may promise less than `linearizable`, so a violation only makes the verdict unknown."),
+        "at_once": flag("With `true`, a run ends at the event that violates linearizability. By default, the history is checked at the end."),
+        "model": json!({ "enum": history::all_models().collect::<Vec<_>>(), "description": "A model of `orrery check`, for a consistency other than linearizability." }),
+        "consistency": text("The consistency of `model`, as `orrery check --model list` names it. The default is the model's first one."),
     };
     GOAL("Something that must happen in every run. It needs `when` or `converge`, unless it is of a property test.", "name") = keys! {
-        "name": text("Its name in reports."),
-        "when": reference("predicate"),
-        "converge": one_or_more_texts("In place of `when`: the fields that must become equal at all members."),
-        "after": text("The plan item from which the bound counts; the start of the run by default."),
-        "within": described("duration", "The bound; the end of the run by default."),
-        "stays": flag("Whether the condition must be true from the end of the bound to the end of the run."),
-        "recurs": flag("Whether it must happen again and again until the end of the run, each time within the bound."),
+        "name": text("The name of the goal in reports."),
+        "when": described("predicate", "The event or condition that reaches the goal."),
+        "converge": one_or_more_texts("The fields that must become equal at all members. This key replaces `when`."),
+        "after": text("The item of the plan from which `within` counts. Nothing before that item reaches the goal. The default is the start of the run."),
+        "within": described("duration", "The time limit of the goal. The default is the end of the run."),
+        "stays": flag("With `true`, the condition must hold at every moment from the end of `within` to the end of the run."),
+        "recurs": flag("With `true`, the goal must be reached again and again until the end of the run, each time at most `within` after the time before."),
     };
 }
 
 /// `schema` adds the names from its registry, here and to `linearizable`.
 fn protocol() -> Json {
-    json!({ "enum": [], "description": "The protocol that the nodes run." })
+    json!({ "enum": [], "description": "The protocol that the nodes run. A file needs this key, here or in `compare`." })
 }
 
 fn statistic() -> Json {
@@ -253,7 +254,7 @@ fn short_fault(kind: FaultKind) -> Key {
         json!({
             "type": ["string", "boolean", "array"],
             "items": { "type": ["string", "boolean"] },
-            "description": format!("As the option `--{}`: who, then `@` and a time or a span.", kind.word()),
+            "description": format!("One fault or a list of faults, each written as for the option `--{}`, such as `{}`. `true` is the option without a value.", kind.word(), kind.example()),
             "examples": [kind.example()],
         })
     })
@@ -261,9 +262,19 @@ fn short_fault(kind: FaultKind) -> Key {
 
 /// The key of a swarm that limits the faults of `family`.
 fn drawn(family: Family) -> Option<Key> {
+    let name = family.name();
     let about = family.about().trim();
-    let count = move || whole(&format!("The largest number of these faults. {about}"));
-    let share = move || described("probability", &format!("The largest share. {about}"));
+    let count = move || {
+        whole(&format!(
+            "{about} This is the largest number of such faults (type `{name}`) in a run."
+        ))
+    };
+    let share = move || {
+        described(
+            "probability",
+            &format!("{about} This is the largest probability of that fault (type `{name}`)."),
+        )
+    };
     match family.traits().drawn {
         Drawn::Count { key, .. } => Some(Key::new(key, count)),
         Drawn::Share { key, .. } => Some(Key::new(key, share)),
@@ -273,17 +284,17 @@ fn drawn(family: Family) -> Option<Key> {
 
 /// What an entry of `compare` says in place of the scenario.
 fn compared() -> Json {
-    let about = "Several scenarios in one, for `orrery compare`: each entry replaces the keys that it names.";
+    let about = "Several variants of the scenario, for `orrery compare`. Each entry replaces the keys that it names.";
     let mut entry = json!({
         "type": "object",
         "description": "A name, a protocol, its parameters, and any other key of a scenario that is not the same for all.",
     });
     entry["properties"] = json!({
-        "name": text("Its name in the table; its protocol's name by default."),
+        "name": text("The heading of the variant in the table. The default is the name of its protocol."),
         "protocol": protocol(),
-        "parameters": { "type": "object", "description": "The protocol's own parameters." },
-        "nodes": whole("How many nodes: n1 to nN."),
-        "knobs": { "type": "object", "description": "Values of variables; others keep theirs." },
+        "parameters": { "type": "object", "description": "The parameters of the variant. A variant with another protocol does not inherit those of the scenario." },
+        "nodes": whole("The number of nodes of the variant."),
+        "knobs": { "type": "object", "description": "New values of variables. The other variables keep their values." },
     });
     list(entry, about)
 }

@@ -85,7 +85,7 @@ families! {
     Buggify = "buggify", strikes: Strikes::EachTime;
     /// A connection breaks.
     Disconnect = "disconnect", group: Some(Group::Partition), drawn: count("disconnects", 0);
-    /// A swarm waits for a moment of the protocol, and aims a fault of another family at it.
+    /// The swarm waits for a moment of the protocol, and then injects a fault of another type.
     Moment = "moment", is_borne: false, drawn: count("aimed", 0);
     /// A response to a client is lost, and the client retries. Only a protocol that recognizes retries tolerates it.
     LostResponse = "lost-response", group: Some(Group::Message), is_borne: false, drawn: count("lost_responses", 20);
@@ -99,9 +99,11 @@ const MESSAGE: MessageAddress = MessageAddress { from: NodeId(1), to: NodeId(2),
 actions! {
     /// The node stops. Its memory, timers and unsynced writes are lost; messages in flight are not.
     "crash" Crash {
-        /// Which node.
+        /// The node that crashes.
         node: Target as Node = N1,
-        /// The node crashes inside the triggering event, after this many of its effects.
+        /// The node crashes inside the triggering event, after this many of its effects. The trigger must be `deliver`, `timer`,
+        /// `start`, `invoke` or `sync`. With the trigger `write`, the number must be 0: the write reaches the disk, and the node
+        /// crashes before any effect that waits for its sync.
         after_effects: Option<u32> as Effects = None,
     } => Some(Family::Crash), event: Some(EventKind::Crash), ended_by: Some(ActionKind::Restart),
         node: NodeChange::Down, letter: "x";
@@ -135,17 +137,17 @@ actions! {
     /// The node takes this long for each event, one after the other. Events that arrive meanwhile wait in its inbox. A
     /// constant zero makes it as fast as before.
     "slow" Slow {
-        /// Which node.
+        /// The node that becomes slow.
         node: Target as Node = N1,
-        /// How long it takes for each event.
+        /// The time that the node needs for each event.
         service: Law as Service = Law::Constant(Duration::from_millis(20)),
     } => Some(Family::Slow), event: Some(EventKind::Slow), ended_by: Some(ActionKind::Slow);
 
     /// The node deviates from its protocol in this way. It never sends messages in another node's name.
     "byzantine" Byzantine {
-        /// Which node.
+        /// The node that deviates.
         node: Target as Node = N1,
-        /// How it deviates.
+        /// The way in which the node deviates. `honest` ends the fault.
         behaviour: Behaviour as Behaviour = Behaviour::Equivocate,
     } => behaviour.family(), event: Some(EventKind::Byzantine), ended_by: Some(ActionKind::Byzantine);
 
@@ -215,35 +217,35 @@ actions! {
         item: Option<String> as Ended = None
     ) => None, event: Some(EventKind::Release), letter: "l";
 
-    /// A message on the wire or held back is lost.
+    /// A message that is in flight or held back is lost.
     "drop" Drop(
         /// Which message.
         message: MessageAddress as Message = MESSAGE
     ) => Some(Family::Intervention), event: Some(EventKind::Drop);
 
-    /// A copy of a message on the wire or held back arrives now.
+    /// A copy of a message that is in flight or held back arrives now.
     "duplicate" Duplicate(
         /// Which message.
         message: MessageAddress as Message = MESSAGE
     ) => Some(Family::Intervention);
 
-    /// A message on the wire or held back arrives now.
+    /// A message that is in flight or held back arrives now.
     "deliver" Deliver(
         /// Which message.
         message: MessageAddress as Message = MESSAGE
     ) => Some(Family::Intervention);
 
-    /// A message on the wire arrives later than it would.
+    /// A message that is in flight arrives later than it would.
     "delay" Delay {
-        /// Which message.
+        /// The message that is delayed. `n1>n2#17` is the 17th message from n1 to n2.
         message: MessageAddress as Message = MESSAGE,
-        /// How much later.
+        /// The time by which the message is delayed.
         by: Duration as Later = Duration::from_millis(50),
     } => Some(Family::Intervention);
 
-    /// An armed timer comes due now.
+    /// A timer that the node has set expires now.
     "fire" Fire {
-        /// Which node.
+        /// The node that has set the timer.
         node: Target as Node = N1,
         /// The name of the timer's kind.
         timer: String as Timer = String::from("Election"),
@@ -251,11 +253,11 @@ actions! {
 
     /// The client invokes this operation as soon as it has no other operation open.
     "request" Request {
-        /// Which client.
+        /// The client that invokes the operation.
         client: ClientId as Client = ClientId(1),
-        /// The operation.
+        /// The operation, in the form that the protocol defines.
         operation: O as Operation = O::default(),
-        /// The node that it asks first. Without it, the next entry node in the client's list.
+        /// The node that the client asks first. By default, it asks the next of its entry nodes.
         to: Option<Target> as Entry = None,
     } => None, acts_later: true, is_told: false;
 
@@ -285,9 +287,9 @@ actions! {
 
     /// At these sites, nodes take the rare path that their protocol allows, until the item is healed.
     "buggify" Buggify {
-        /// The name of one site, or `all`, or `some` for a quarter of them.
+        /// The name of one site, or `all`, or `some` for a quarter of the sites.
         site: SiteChoice as Site = SiteChoice::from("early-snapshot"),
-        /// The probability that a node takes the rare path each time it reaches the site.
+        /// The probability that a node takes the rare path each time it reaches the site. In files, the default is 25%.
         share: Probability as Share = Probability::from_ppb(250_000_000),
     } => Some(Family::Buggify), event: Some(EventKind::Buggify), ended_by: Some(ActionKind::Heal);
 
@@ -301,13 +303,13 @@ actions! {
     /// Other items can follow it, and act on the node at which its trigger matched.
     "moment" Moment => Some(Family::Moment), is_told: false;
 
-    /// The node restarts on its journal as `new_version`. A node that is down stays down.
+    /// The node restarts with its journal, and with the parameters of `new_version`. A node that is down stays down.
     "upgrade" Upgrade(
         /// Which node.
         node: Target as Node = N1
     ) => Some(Family::Crash);
 
-    /// The node restarts on its journal as the old version. A node that is down stays down.
+    /// The node restarts with its journal, and with the parameters of the old version. A node that is down stays down.
     "rollback" Rollback(
         /// Which node.
         node: Target as Node = N1
@@ -322,7 +324,7 @@ actions! {
     /// The next response that would end an operation of this client is lost. The item happens then, at the node that has
     /// responded.
     "lose_response" LoseResponse {
-        /// Which client.
+        /// The client that does not get its response.
         client: ClientId as Client = ClientId(1),
         /// The client is then away for this long, and retries with new patience. Without it, the client waits for its
         /// timeout as usual.
