@@ -47,44 +47,48 @@ pub struct Assignment {
     /// The files of the assignment, including the solutions.
     #[serde(skip)]
     pub files: Files,
+    /// The version of the file format, which is 1.
     format: u32,
-    /// The task in a few words.
+    /// The title, which states the task in a few words.
     pub title: String,
     /// The concept that the assignment teaches, in one sentence.
     pub idea: String,
-    /// The estimated working time.
+    /// The hours that students are expected to need.
     pub hours: u32,
-    /// The kind of answer that students submit.
+    /// The kind of answer that students submit. The default is `node`.
     #[serde(default)]
     pub answer: Answer,
-    /// The shell command that builds a submission. Its language gives the default.
+    /// The shell command that builds a submission. By default, the submission's main file decides it.
     pub(crate) build: Option<String>,
-    /// The command that starts a submission. Its language gives the default.
+    /// The command that starts a submission. By default, the submission's main file decides it.
     pub(crate) command: Option<String>,
     /// The packages of Ubuntu that students and grading services install.
     #[serde(default)]
     pub(crate) packages: Vec<String>,
-    /// The requests that a node must answer.
+    /// The requests that a node must answer. Skeletons are written from them.
     #[serde(default)]
     pub requests: Vec<Request>,
-    /// The facts that a node must report.
+    /// The facts that a node must report. Skeletons are written from them.
     #[serde(default)]
     pub notes: Vec<Note>,
     /// The requirements, in the order in which students work on them.
     pub requirements: Vec<Requirement>,
-    /// The requirements that no test decides.
+    /// The requirements that the lecturer marks by hand, such as a report.
     #[serde(default)]
     pub manual_requirements: Vec<ManualRequirement>,
-    /// Whether nodes must report a role and an epoch.
+    /// With `true`, nodes must report a role and an epoch, and a failure says so if none does. This is the default if the handout
+    /// mentions `role` in backquotes.
     pub(crate) roles: Option<bool>,
-    /// Titles and hints, by the names of rules.
+    /// The table `rules.NAME` replaces a requirement's title and hints when the rule with this name is violated.
     #[serde(default)]
     rules: BTreeMap<String, rules::Rule>,
-    /// The files that come from built-in assignments: for each path here, `ASSIGNMENT/PATH`.
+    /// The files that come from built-in assignments, as in `shared."tests/votes.toml" = "raft/tests/votes.toml"`.
     #[serde(default)]
     shared: BTreeMap<String, String>,
+    /// The conditions that the handout allows, from which the `corners` of requirements are generated.
     #[serde(default)]
     limits: corners::Limits,
+    /// The scenarios that safety requirements run again under other conditions.
     reruns: Option<reruns::Reruns>,
     /// The scenarios that are generated from the limits.
     #[serde(skip)]
@@ -103,12 +107,12 @@ pub struct Assignment {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Answer {
-    /// A program that each node runs.
+    /// Students write the program that each node runs.
     #[default]
     Node,
-    /// A token or a plan file for each requirement.
+    /// Students hand in a token or a plan file for each requirement.
     Run,
-    /// A program that judges runs.
+    /// Students write a program that judges runs.
     Checker,
 }
 
@@ -116,7 +120,7 @@ pub enum Answer {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Request {
-    /// An example body, which has a `type`.
+    /// An example of the request's body, which must have a `type`.
     pub example: Map<String, Json>,
     /// The body of the reply to the example.
     pub reply: Map<String, Json>,
@@ -128,7 +132,7 @@ pub struct Request {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Note {
-    /// An example body, which has a `type`.
+    /// An example of the note's body, which must have a `type`.
     pub example: Map<String, Json>,
     /// A description of when the node must report the note.
     pub about: String,

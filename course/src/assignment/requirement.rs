@@ -20,9 +20,9 @@ pub struct ManualRequirement {
     pub name: String,
     /// A short description of the requirement.
     pub title: String,
-    /// The maximum number of points.
+    /// The largest number of points.
     pub points: u32,
-    /// The files that students hand in for it.
+    /// The files that students hand in for it. `orrery hand-in` fails if one is missing.
     #[serde(default)]
     pub files: Vec<String>,
 }
@@ -35,45 +35,46 @@ pub struct Requirement {
     pub name: String,
     /// The heading under which the requirement is listed.
     pub part: Option<String>,
-    /// A short description of the requirement.
+    /// One line that says what is required.
     pub title: String,
     /// The rule by which points are awarded.
     pub kind: Kind,
-    /// The maximum number of points.
+    /// The largest number of points.
     pub points: u32,
-    /// The scenarios to run: files of the assignment, or built-in scenarios.
+    /// The scenarios to run, which are files of the assignment or built-in scenarios such as `maelstrom/broadcast`.
     pub scenarios: Vec<String>,
-    /// Overrides for these scenarios.
+    /// Changes to these scenarios, each written as for `--set`, as in `["node_count=3"]`.
     #[serde(default, deserialize_with = "overrides")]
     pub set: Vec<Override>,
-    /// The number of public seeds, which students test with.
+    /// The number of public seeds for each scenario, counted from seed 0. Students test with these. The default is 1.
     #[serde(default = "one")]
     pub seeds: u64,
-    /// The earlier requirements that this one depends on. It is skipped unless they all earn full
-    /// points.
+    /// The earlier requirements that must have all points in the public test, or else this one is skipped. Name only those that stop
+    /// a cheat or guard a budget.
     #[serde(default)]
     pub needs: Vec<String>,
-    /// The wrong solutions that must lose points here.
+    /// The wrong solutions that must fail this requirement within its seeds, or miss its best band.
     #[serde(default)]
     pub rejects: Vec<String>,
-    /// Whether each run is repeated with a crash after each event in which a node writes or syncs.
+    /// With `true`, each run is repeated with a crash after each event in which a node writes or syncs.
     #[serde(default)]
     pub crash_points: bool,
-    /// The bounds within which the first scenario is explored.
+    /// With this table, the first scenario is also explored within these bounds. A violation costs all points.
     pub explore: Option<Bounds>,
-    /// The search for a failing run that follows the runs of the seeds.
+    /// With this table, a safety requirement also hunts for a failing run, after the runs of its seeds have passed. A violation costs
+    /// all points.
     pub(crate) hunt: Option<Hunt>,
-    /// The scenarios that are generated from the assignment's limits.
+    /// With this table, the requirement also has scenarios that are generated from the assignment's `limits`.
     pub(crate) corners: Option<Corners>,
-    /// The limits of a budget.
+    /// The limits of a requirement of the kind `budget`, each with its points.
     #[serde(default)]
     pub bands: Vec<Band>,
-    /// The task that a submitted run must complete.
+    /// The task that the student's run must complete, for the kind `task`.
     pub task: Option<Task>,
-    /// The wrong nodes that a checker must detect.
+    /// The wrong nodes that the student's checker must detect, for the kind `detection`.
     #[serde(default)]
     pub detects: Vec<String>,
-    /// The hints for the requirement.
+    /// Up to four hints, each more revealing than the one before. Students can read them in this file.
     #[serde(default)]
     pub hints: Hints,
 }
@@ -92,15 +93,15 @@ impl Requirement {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// Full points if every run passes, otherwise none.
+    /// The requirement earns all points if every run passes, and otherwise none.
     Safety,
-    /// Points in proportion to the runs that pass.
+    /// The points are in proportion to the runs that pass, rounded down.
     Liveness,
-    /// The points of the best band that is met, if every run passes.
+    /// If every run passes, the requirement earns the points of the best of its `bands` that the runs keep.
     Budget,
-    /// Full points if the student's run completes the task.
+    /// The requirement earns all points if the student's run completes the `task`.
     Task,
-    /// Points in proportion to the wrong nodes that the student's checker detects.
+    /// The points are in proportion to the wrong nodes that the student's checker detects, rounded down.
     Detection,
 }
 
@@ -108,9 +109,9 @@ pub enum Kind {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Band {
-    /// The points.
+    /// The points for staying within the limits of this band.
     pub points: u32,
-    /// The upper limit on the mean of each statistic.
+    /// The upper limit on the mean of each statistic, in the units that `orrery sweep` prints, as in `{ msgs_per_op = 20 }`.
     pub most: BTreeMap<String, Millionths>,
 }
 
@@ -118,12 +119,19 @@ pub struct Band {
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Bounds {
+    /// The number of timers that may expire. By default, any number may.
     pub(crate) timers: Option<u32>,
+    /// The number of crashes that may happen. The default is 0.
     pub(crate) crashes: u32,
+    /// The number of messages that may be lost. The default is 0.
     pub(crate) drops: u32,
+    /// The number of messages that may be duplicated. The default is 0.
     pub(crate) duplicates: u32,
+    /// The number of operations that clients request. The default is 1.
     pub(crate) operations: Option<usize>,
+    /// The largest number of steps in a sequence. By default, there is no limit.
     pub(crate) depth: Option<u32>,
+    /// The largest number of states. A search that ends there costs no points. The default is 10,000.
     pub(crate) states: Option<u32>,
 }
 
@@ -131,24 +139,26 @@ pub struct Bounds {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Hunt {
-    /// The world to search. By default, it is the first scenario of the requirement.
+    /// The scenario to search. The default is the first scenario of the requirement.
     pub scenario: Option<String>,
-    /// Overrides that follow those of the requirement.
+    /// Changes to that scenario, which follow those of the requirement.
     #[serde(default, deserialize_with = "overrides")]
     pub set: Vec<Override>,
-    /// The worlds that share the budget evenly. Without any, there is one.
+    /// The changes for each of several configurations, as in `[[], ["nodes=5"]]`. They share the events evenly, so give each at least
+    /// 8,000.
     #[serde(default)]
     pub vary: Vec<Variant>,
-    /// The methods that share the budget. Without any, all but `phases` and `races` do.
+    /// The methods of `orrery hunt --method` that share the events. The default is all but `phases` and `races`.
     #[serde(default)]
     pub methods: Vec<Method>,
-    /// Whether the verdict of an oracle costs the points, without any harm.
+    /// With `true`, a checkpoint that resets a durable field, or an epoch that falls, costs the points even if it does no harm.
     #[serde(default)]
     pub oracles: bool,
-    /// Whether the suspects that right designs often have are remarks too.
+    /// With `true`, the remarks of `orrery test` also list stale replies, late duplicates and values that a restart loses, although
+    /// these are often correct.
     #[serde(default)]
     pub all_suspects: bool,
-    /// The budget for the public seeds.
+    /// The number of events that the hunt simulates for the public seeds.
     pub events: u64,
 }
 
@@ -174,12 +184,16 @@ impl Hunt {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
+    /// The event or condition that must occur in the run.
     #[serde(default, deserialize_with = "predicate")]
     pub(crate) when: Option<Predicate>,
+    /// The verdict that the run must have.
     pub(crate) verdict: Option<Verdict>,
+    /// The property that the run must violate, named as in a report.
     pub(crate) broken: Option<String>,
+    /// The largest number of items in the student's plan.
     pub(crate) most: Option<u32>,
-    /// The actions that a plan may use.
+    /// The actions that the student's plan may use, as in `["cut", "heal"]`.
     pub(crate) actions: Vec<String>,
 }
 
@@ -187,9 +201,13 @@ pub struct Task {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Hints {
+    /// The first hint says what goes wrong.
     symptom: String,
+    /// The second hint states the rule that the solution must keep.
     rule: String,
+    /// The third hint says which event to look at.
     event: String,
+    /// The fourth hint says where to read about the rule.
     source: String,
 }
 

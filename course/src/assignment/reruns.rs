@@ -13,11 +13,12 @@ use super::{Assignment, Kind, Requirement};
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Reruns {
+    /// Each safety requirement that has one of these scenarios runs it again.
     pub scenarios: Vec<String>,
-    /// Overrides that follow those of the requirement.
+    /// The changes for these runs, which follow those of the requirement. The handout must allow them.
     #[serde(deserialize_with = "overrides")]
     pub set: Vec<Override>,
-    /// How many of a requirement's seeds are run again.
+    /// The number of a requirement's seeds that are run again, from its first seed on.
     pub seeds: usize,
 }
 

@@ -12,12 +12,15 @@ const UNDECIDED: &str = "First get a verdict: the lines above say what the run l
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rule {
+    /// The title that a failure of this rule gets.
     title: String,
+    /// The hint that a failure of this rule gets. It costs no points.
     hint: String,
-    /// The requirements whose own title and hints are about this rule.
+    /// The requirements that keep their own title and hints.
     #[serde(default)]
     pub except: Vec<String>,
-    /// `false` if no sequence of events explains a violation, as with a limit on a size.
+    /// With `false`, a failure shows only the checker's sentence, and no events. Use this for a limit on a size, for example. The
+    /// default is `true`.
     trace: Option<bool>,
 }
 

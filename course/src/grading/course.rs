@@ -50,30 +50,46 @@ pub struct Unit {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WrittenCourse {
+    /// The version of the file format, which is 1.
     format: Spanned<u32>,
+    /// The secret determines the hidden seeds and corners, so keep it from students. `orrery course new` draws one.
     secret: Option<Spanned<String>>,
+    /// The number of hidden seeds for each public one. With 0, there are none.
     hidden_factor: Spanned<UpTo100>,
+    /// The cost of each of the four hints, in percent of the points earned in its requirement. By default, hints are free.
     #[serde(default)]
     hint_costs: [UpTo100; Hints::LEVELS as usize],
+    /// The cost of each started day after `due`, in percent of the points earned. The default is 0, but `orrery course new` writes
+    /// 10.
     #[serde(default)]
     late_cost: UpTo100,
+    /// The number of days that each student may be late in the whole course without that cost. The default is 0.
     #[serde(default)]
     late_days: UpTo100,
+    /// The file that lists the class. The default is `roster.csv` beside the course file, if it exists.
     roster: Option<PathBuf>,
+    /// The real time that the tests of one submission may take. The default is 30 minutes, and 8 minutes on Gradescope.
     time_limit: Option<Spanned<Duration>>,
+    /// The assignments of the course.
     assignments: Vec<WrittenUnit>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WrittenUnit {
+    /// A built-in assignment, or a folder relative to the course file, such as `./mine`. Move or copy the file and the folder
+    /// together.
     name: Spanned<String>,
-    /// Releases before 0.2.0 had several editions of each built-in assignment.
+    /// This key has no effect, and is accepted so that files of releases before 0.2.0 open.
     edition: Option<u32>,
+    /// The assignment's share of the total. Only assignments with submissions count. The default is 1.
     weight: Option<u32>,
+    /// The deadline, as a time with an offset, such as `2027-03-01T23:59:00+01:00`.
     due: Option<Moment>,
+    /// With `true`, students get the hidden scenarios, and the runs with hidden seeds.
     #[serde(default)]
     reveal: bool,
+    /// The heading of the assignment in the roster, if that is neither its name nor its title. With `""`, it has no column.
     column: Option<String>,
 }
 

@@ -8,26 +8,31 @@ use serde::Deserialize;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Limits {
-    /// The sizes of the cluster.
+    /// The sizes that the cluster can have.
     pub nodes: Vec<u32>,
+    /// The largest number of clients. The base scenario needs a `clients.mix`.
     pub clients: Option<u32>,
-    /// The shortest time between two requests of a client.
+    /// The shortest time between two requests of one client.
     pub think: Option<Duration>,
-    /// The longest times of a message and of a sync, without faults.
+    /// The longest time that a message travels, without faults.
     pub latency: Option<Duration>,
+    /// The longest time that a sync takes, without faults.
     pub sync: Option<Duration>,
-    /// The lengths of the faults.
+    /// The longest time for which all messages of some links are lost.
     pub loss: Option<Duration>,
+    /// The longest time for which all messages of some links are held.
     pub delay: Option<Duration>,
+    /// The longest time for which a node is paused.
     pub pause: Option<Duration>,
+    /// The longest time for which a node is down.
     pub outage: Option<Duration>,
-    /// How many nodes are down at a time.
+    /// The number of nodes that can be down at once. The default is `minority`.
     pub down: Down,
-    /// How many of these need not restart.
+    /// The number of these nodes that may never restart.
     pub stay_down: Option<Down>,
-    /// `false` if nodes crash for good.
+    /// With `false`, no crashed node restarts. The default is `true`.
     pub restarts: Option<bool>,
-    /// Whether requests can have the same value.
+    /// With `true`, several requests of the clients' mix can have the same value.
     pub equal_values: bool,
 }
 

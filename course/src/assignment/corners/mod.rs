@@ -31,21 +31,25 @@ use scenario::Base;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Corners {
-    /// The bases, which have the workload and the checks.
+    /// The base scenarios in `tests/`, which have the workload and the checks.
     pub scenarios: Vec<String>,
-    /// How many corners students get. Grading adds as many.
+    /// The number of long corners that students get. Grading adds as many.
     pub count: usize,
-    /// How many [`short`] corners they get.
+    /// The number of short corners that students get. Each has a few requests among many brief faults. Grading adds four times as
+    /// many.
     #[serde(default)]
     pub short: usize,
-    /// When the faults begin and end. By default they end with the clients' requests.
+    /// The time at which the faults begin. The default is a tenth of `until`.
     from: Option<Duration>,
+    /// The time at which the faults end. The default is `clients.until` of the base scenario.
     until: Option<Duration>,
-    /// The role whose node gets half of the faults.
+    /// The node with this role gets half of the faults.
     role: Option<String>,
-    /// The request that a node gets right after a pause or a delay.
+    /// A request that a node among the clients' `entries` gets just after its pause or delay, before a message can correct it. This
+    /// finds stale reads.
     ask: Option<toml::Table>,
-    /// A request that changes the answer to `ask`.
+    /// A request that changes the answer to `ask`. A corner with delays then begins by replacing the node with the `role`, and gives
+    /// this request to its successor.
     change: Option<toml::Table>,
 }
 
