@@ -201,8 +201,9 @@ fn violation<'a>(
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "bank",
-    summary: "a bank: `transfer` {from to amount}, `read` {account balance}; `total = N` (default: that \
-              of the first read), `negative = true` if accounts may be overdrawn",
+    summary: "A bank, with `transfer {from to amount}`, and a `read` that returns each account's balance. The setting \
+              `total` is the sum of all balances, by default that of the first read. With `negative=true`, accounts \
+              may be overdrawn.",
     consistencies: &["total"],
     judge,
     live: None,

@@ -197,8 +197,8 @@ fn fork<'a>(fewer: &'a Op, more: &'a Op) -> Option<Contradiction<'a, Input, Outp
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "long-fork",
-    summary: "reads of groups of keys, each written once, as lists of `[r KEY VALUE]`, and `[w KEY VALUE]`; \
-              `group = N` refuses reads of another number of keys",
+    summary: "Keys that are each written once, by `[w KEY VALUE]`, and read in groups, by lists of `[r KEY VALUE]`. \
+              The setting `group=N` refuses reads of another number of keys.",
     consistencies: &["prefix"],
     judge,
     live: None,

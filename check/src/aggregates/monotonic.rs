@@ -186,7 +186,8 @@ fn went_back<'a>(read: &'a Op, known: &'a Op) -> Contradiction<'a, Input, Output
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "monotonic",
-    summary: "numbers that only grow: `read` and `inc` return the value, `write` N; `key` optional",
+    summary: "A number that only grows, with `write N`, and with `read` and `inc`, which return it. Operations may \
+              have a `key`.",
     consistencies: &["real-time", "session"],
     judge,
     live: None,

@@ -333,8 +333,8 @@ fn missing<'a>(
 /// The checker of this workload.
 pub const SUBJECT: Checker = Checker {
     name: "set-full",
-    summary: "a set to which `add` VALUE adds and that `read` shows as a list: nothing lost, duplicated or out \
-              of thin air; with `linearizable`, no stale read either",
+    summary: "A set, with `add VALUE`, and a `read` that returns a list. No element may be lost, duplicated or \
+              invented. With the consistency `linearizable`, no read may be stale either.",
     consistencies: &["eventual", "linearizable"],
     judge,
     live: None,

@@ -185,8 +185,8 @@ fn place(report: &mut Report, [cc, ccv, cm]: &[Answer; 3]) {
 /// The checkers for causal consistency.
 pub static SUBJECTS: [Checker; 1] = [Checker {
     name: "causal",
-    summary: "causal consistency of `read` and `write` of keys, each write of a key with its own \
-              value; no real time",
+    summary: "Causal consistency of keys with `read` and `write`. Each write of a key must have its own value. Real \
+              time does not count.",
     consistencies: &["CC", "CCv", "CM"],
     judge,
     live: None,

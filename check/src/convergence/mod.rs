@@ -403,8 +403,8 @@ fn wrong_elements<'a>(history: &'a History<Input, Output>, finals: &[&'a Op]) ->
 /// The checkers for replicas.
 pub static SUBJECTS: [Checker; 1] = [Checker {
     name: "convergence",
-    summary: "replicas (processes) that `add` VALUE or `update` NAME, `deliver` what they receive, and show \
-              their state by `read` and `final-read`",
+    summary: "Each process is a replica that can `add VALUE` or `update NAME`. It reports what it receives with \
+              `deliver`, and shows its state with `read` and `final-read`.",
     consistencies: &["convergence", "strong-eventual", "eventual"],
     judge,
     live: None,

@@ -39,79 +39,81 @@ pub const SUBJECTS: [Checker; 11] = CHECKERS;
 const CHECKERS: [Checker; 11] = [
     Checker {
         name: "register",
-        summary: "one register: read, write; --init V is its initial value",
+        summary: "One register, with `read` and `write`. `--init` gives its first value.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("register", records, options),
         live: Some(|options| Ok(follow(register(options, false)?))),
     },
     Checker {
         name: "cas-register",
-        summary: "one register: read, write, cas [expected new]; --init V; the setting failed-cas says \
-                  whether a cas that failed `differed` or `did-not-happen` (the default)",
+        summary: "One register, with `read`, `write` and `cas [expected new]`. `--init` gives its first value. The setting \
+                  `failed-cas` says whether a failed `cas` found another value (`differed`) or `did-not-happen`, which is \
+                  the default.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("cas-register", records, options),
         live: Some(|options| Ok(follow(register(options, true)?))),
     },
     Checker {
         name: "kv",
-        summary: "a key-value store: get, put, append, cas, delete; --init V is each key's initial \
-                  value; failed-cas as for cas-register",
+        summary: "A key-value store, with `get`, `put`, `append`, `cas` and `delete`. `--init` gives each key's first \
+                  value, and the setting `failed-cas` is as for `cas-register`.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("kv", records, options),
         live: Some(|options| kv(options).map(|(words, model)| live(words, model))),
     },
     Checker {
         name: "multi-register",
-        summary: "several registers: txn [[read x nil] [write y 2]]; --init V for all or {x 0, y 0}",
+        summary: "Several registers, with transactions such as `txn [[read x nil] [write y 2]]`. `--init` gives one first \
+                  value for all, or a map such as `{x 0, y 0}`.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("multi-register", records, options),
         live: Some(|options| multi_register(options).map(|(words, model)| live(words, model))),
     },
     Checker {
         name: "set",
-        summary: "a set: add, remove, contains, read [elements]",
+        summary: "A set, with `add`, `remove`, `contains`, and a `read` that returns all elements.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("set", records, options),
         live: Some(|options| Ok(follow(set(options)?))),
     },
     Checker {
         name: "counter",
-        summary: "a counter: add n, inc, dec, read; --init N",
+        summary: "A counter, with `add N`, `inc`, `dec` and `read`. `--init` gives its first value.",
         consistencies: &["linearizable", "sequential", BOUNDS],
         judge: |records, options| report("counter", records, options),
         live: Some(|options| Ok(follow(counter(options)?))),
     },
     Checker {
         name: "mutex",
-        summary: "a lock: acquire, release; an acquire may return {token N}, which must grow",
+        summary: "A lock, with `acquire` and `release`. If an `acquire` returns `{token N}`, these numbers must grow.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("mutex", records, options),
         live: Some(|options| Ok(follow(mutex(options)?))),
     },
     Checker {
         name: "semaphore",
-        summary: "permits: acquire n, release n; --init N is how many there are",
+        summary: "A semaphore, with `acquire N` and `release N`. `--init` gives the number of permits.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("semaphore", records, options),
         live: Some(|options| Ok(follow(semaphore(options)?))),
     },
     Checker {
         name: "queue",
-        summary: "a FIFO queue: enqueue v, dequeue, drain",
+        summary: "A FIFO queue, with `enqueue VALUE`, `dequeue` and `drain`.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("queue", records, options),
         live: Some(|options| Ok(follow(container(options, Order::Fifo)?))),
     },
     Checker {
         name: "bag",
-        summary: "an unordered queue: put v, take, drain (or enqueue, dequeue)",
+        summary: "An unordered queue, with `put VALUE`, `take` and `drain`. `enqueue` and `dequeue` mean `put` and `take`.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("bag", records, options),
         live: Some(|options| Ok(follow(bag(options)?))),
     },
     Checker {
         name: "stack",
-        summary: "a stack: push v, pop, drain",
+        summary: "A stack, with `push VALUE`, `pop` and `drain`.",
         consistencies: CONSISTENCIES,
         judge: |records, options| report("stack", records, options),
         live: Some(|options| Ok(follow(container(options, Order::Lifo)?))),

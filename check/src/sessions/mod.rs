@@ -140,8 +140,9 @@ pub fn check(history: &MemoryHistory, settings: &Settings, budget: Budget) -> Re
 /// The checkers for session guarantees.
 pub static SUBJECTS: [Checker; 1] = [Checker {
     name: "sessions",
-    summary: "session guarantees of `read` and `write` of keys, each write of a key with its own value; \
-              `versions = numbered` if values are version numbers, else by commit places or inferred",
+    summary: "Session guarantees for keys with `read` and `write`. Each write of a key must have its own value. With \
+              the setting `versions=numbered`, the values are version numbers. Otherwise their order comes from \
+              `commit`, or is inferred.",
     consistencies: &["all", "RYW", "MR", "MW", "WFR"],
     judge,
     live: None,

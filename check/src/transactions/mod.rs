@@ -87,14 +87,15 @@ pub const RW_REGISTER: &str = "rw-register";
 pub static SUBJECTS: [Checker; 2] = [
     Checker {
         name: LIST_APPEND,
-        summary: "transactions over lists: value = [[append x 1] [r x [1]] ..]",
+        summary: "Transactions over lists. The value of one is a list of steps, such as `[[append x 1] [r x [1]]]`.",
         consistencies: &LEVEL_NAMES,
         judge: |records, options| judge_family(records, options, false),
         live: None,
     },
     Checker {
         name: RW_REGISTER,
-        summary: "transactions over registers: value = [[w x 1] [r x 1] ..]; every value is written once",
+        summary: "Transactions over registers. The value of one is a list of steps, such as `[[w x 1] [r x 1]]`. Each \
+                  value must be written only once.",
         consistencies: &LEVEL_NAMES,
         judge: |records, options| judge_family(records, options, true),
         live: None,

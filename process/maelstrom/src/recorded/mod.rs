@@ -32,23 +32,27 @@ const START: Place = Place { line: 1, column: 1 };
 /// Describes the histories of a workload in one line.
 pub const fn summary(workload: Workload) -> &'static str {
     match workload {
-        Workload::Echo => "Maelstrom's workload: echo v",
-        Workload::UniqueIds => "Maelstrom's workload: generate",
+        Workload::Echo => {
+            "Maelstrom's workload with `echo VALUE`. Each value must return unchanged."
+        }
+        Workload::UniqueIds => "Maelstrom's workload with `generate`. No id may be returned twice.",
         Workload::Broadcast => {
-            "Maelstrom's workload: broadcast v, read; unmarked reads are final after `settle = 10` seconds"
+            "Maelstrom's workload with `broadcast VALUE` and `read`. A read without a mark counts as final after the seconds of the setting `settle`, by default 10."
         }
         Workload::GSet | Workload::GCounter | Workload::PnCounter => {
-            "Maelstrom's workload: add v, read; settle as for broadcast"
+            "Maelstrom's workload with `add VALUE` and `read`. The setting `settle` is as for `broadcast`."
         }
-        Workload::LinKv => "Maelstrom's workload: read [k v], write [k v], cas [k [expected new]]",
+        Workload::LinKv => {
+            "Maelstrom's workload with `read [k v]`, `write [k v]` and `cas [k [expected new]]`. Each key is a `cas-register`."
+        }
         Workload::Kafka => {
-            "Maelstrom's workload: send, poll, assign, crash; settle as for broadcast"
+            "Maelstrom's workload with `send`, `poll`, `assign` and `crash`. The setting `settle` is as for `broadcast`."
         }
         Workload::TxnListAppend => {
-            "Maelstrom's workload: list-append, with Maelstrom's names of the levels"
+            "Maelstrom's workload for `list-append`, with Maelstrom's names of the isolation levels."
         }
         Workload::TxnRwRegister => {
-            "Maelstrom's workload: rw-register, with Maelstrom's names of the levels"
+            "Maelstrom's workload for `rw-register`, with Maelstrom's names of the isolation levels."
         }
     }
 }
