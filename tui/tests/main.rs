@@ -12,6 +12,7 @@ mod experiments;
 mod export;
 mod exported;
 mod harms;
+mod help;
 mod manual_0_1_8;
 mod names;
 mod nodes;

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use clap::{Arg, Command, CommandFactory as _};
+use orrery_harness::Subject;
 
 use super::args::{Arguments, CONDITIONS, MAELSTROM, PROGRAM};
 
@@ -10,10 +11,10 @@ use super::args::{Arguments, CONDITIONS, MAELSTROM, PROGRAM};
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Learn", &["list", "lesson", "assignment", "test", "hint", "hand-in"]),
     ("Run", &["run", "replay", "maelstrom", "compare", "answers", "new", "serve", "client"]),
-    ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check"]),
+    ("Find bugs", &["hunt", "sweep", "merge", "explore", "shrink", "check", "bugs"]),
     ("Inspect", &["tui", "web", "why", "inevitable", "export", "link"]),
     ("Teach", &["course", "grade"]),
-    ("Maintain", &["verify-determinism", "bugs", "bench", "schema", "completions", "man"]),
+    ("Other", &["verify-determinism", "schema", "completions", "man"]),
 ];
 
 /// The commands of the brief help.
@@ -47,27 +48,73 @@ const NEED_BUILTIN: [&str; 10] = [
     "grade",
 ];
 
+/// An option that is short for a parameter of a few protocols. All commands accept it.
+struct ProtocolOption {
+    id: &'static str,
+    parameter: &'static str,
+    /// The command whose help shows the option if no protocol is named.
+    home: &'static str,
+}
+
+const PROTOCOL_OPTIONS: [ProtocolOption; 4] = [
+    ProtocolOption { id: "fanout", parameter: "fanout", home: "run" },
+    ProtocolOption { id: "quorum", parameter: "quorum", home: "run" },
+    ProtocolOption { id: "vote_no", parameter: "votes_no", home: "run" },
+    ProtocolOption { id: "as_maelstrom", parameter: "as_maelstrom", home: MAELSTROM_TEST },
+];
+
+/// The last word of `orrery maelstrom test`.
+const MAELSTROM_TEST: &str = "test";
+
 /// The command line of a program with or without the built-in protocols.
 pub(super) fn command(is_builtin: bool) -> Command {
+    command_for(is_builtin, None)
+}
+
+/// The same, with a help for the user who has named `protocol`, as in `orrery sweep gossip --help`.
+pub(super) fn command_for(is_builtin: bool, protocol: Option<&Subject>) -> Command {
     let command = Arguments::command().mut_subcommands(|command| {
-        let name = command.get_name();
-        let is_hidden = !is_builtin && NEED_BUILTIN.contains(&name);
-        let is_real = name == "serve";
-        let is_useless = |option: &Arg| match option.get_help_heading() {
-            // `maelstrom test` lies one level deeper, and shows them.
-            Some(MAELSTROM) => true,
-            Some(CONDITIONS) => is_real && option.get_id() != "nodes",
-            Some(PROGRAM) => !is_builtin,
-            _ => false,
-        };
-        command
-            .hide(is_hidden)
-            .mut_args(|option| if is_useless(&option) { option.hide(true) } else { option })
+        let is_missing = !is_builtin && NEED_BUILTIN.contains(&command.get_name());
+        let command = if is_missing { command.hide(true) } else { command };
+        with_useful_options(command, is_builtin, protocol)
     });
     let header = command.get_styles().get_header();
     let options = format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}");
     let template = template(&command, is_builtin, &GROUPS) + &options;
     command.help_template(template)
+}
+
+/// Hides the options that are of no use in `command` and in the commands below it.
+fn with_useful_options(command: Command, is_builtin: bool, protocol: Option<&Subject>) -> Command {
+    let name = command.get_name().to_string();
+    let is_useful = |option: &Arg| {
+        if let Some(special) = protocol_option(option) {
+            return match protocol {
+                Some(protocol) => applies_to(option, protocol),
+                None => is_builtin && name == special.home,
+            };
+        }
+        match option.get_help_heading() {
+            Some(MAELSTROM) => name == MAELSTROM_TEST,
+            Some(CONDITIONS) => name != "serve" || option.get_id() == "nodes",
+            Some(PROGRAM) => is_builtin,
+            _ if option.get_id() == "conformance" => matches!(&*name, "run" | "sweep" | "hunt"),
+            _ => true,
+        }
+    };
+    command
+        .mut_args(|option| if is_useful(&option) { option } else { option.hide(true) })
+        .mut_subcommands(|inner| with_useful_options(inner, is_builtin, protocol))
+}
+
+fn protocol_option(option: &Arg) -> Option<&'static ProtocolOption> {
+    PROTOCOL_OPTIONS.iter().find(|special| option.get_id() == special.id)
+}
+
+/// Whether `option` is for all protocols, or for a parameter that `protocol` has.
+pub(super) fn applies_to(option: &Arg, protocol: &Subject) -> bool {
+    let Some(special) = protocol_option(option) else { return true };
+    protocol.parameter_names().iter().any(|name| name == special.parameter)
 }
 
 /// The command line with a help that fits a small screen.
@@ -113,9 +160,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_command_is_in_one_group() {
+    fn every_shown_command_is_in_one_group() {
         let command = command(true);
-        for name in command.get_subcommands().map(Command::get_name) {
+        let shown = command.get_subcommands().filter(|member| !member.is_hide_set());
+        for name in shown.map(Command::get_name) {
             let groups = GROUPS.iter().filter(|(_, names)| names.contains(&name));
             assert_eq!(groups.count(), 1, "{name}");
         }

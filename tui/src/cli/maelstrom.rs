@@ -68,7 +68,7 @@ fn as_in_maelstrom(option: Arg) -> Arg {
             .short('w')
             .long("workload")
             .value_name("NAME")
-            .help("What clients request")
+            .help("The workload, which says what clients request and what is checked")
             .display_order(0)
             .required(false)
             .default_value("lin-kv")
@@ -77,7 +77,9 @@ fn as_in_maelstrom(option: Arg) -> Arg {
         "nodes" => {
             option.value_name("n1,n2,..").help("The names of the nodes, in place of their number")
         }
-        "latency" => option.value_name("MS").help("The mean latency between nodes"),
+        "latency" => option
+            .value_name("MS")
+            .help("The mean latency between nodes, in milliseconds [default: 0]"),
         "node_names" | "bugs" => option.hide(true),
         _ => option,
     }

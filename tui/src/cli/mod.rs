@@ -31,6 +31,7 @@ mod link;
 mod list;
 #[cfg(feature = "builtin")]
 mod maelstrom;
+mod man;
 mod meanwhile;
 mod new;
 mod output;
@@ -56,6 +57,7 @@ mod sweep;
 mod telling;
 mod transcript;
 mod tui;
+mod variables;
 mod verify;
 #[cfg(feature = "web")]
 mod web;
@@ -72,6 +74,7 @@ use orrery_sim::Registration;
 
 use args::{Arguments, Command, Conditions, SchemaOf};
 use output::Output;
+pub use variables::{VARIABLES, Variable, VariableGroup};
 
 /// The exit code of a command. All commands use the same numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -257,6 +260,15 @@ impl Cli {
         help::command(self.is_builtin)
     }
 
+    /// The protocol of the first built-in name or scenario after the command, such as `gossip` in `orrery sweep gossip --help`.
+    fn typed_protocol(&self) -> Option<&Subject> {
+        let scenario = std::env::args_os().skip(2).find_map(|word| {
+            let word = word.to_str()?;
+            self.catalogue.base(word).or_else(|| self.catalogue.get(word))
+        })?;
+        self.registry.get(scenario.protocol())
+    }
+
     /// Refuses a command that is about all built-in `things`, if this program has none.
     fn require_builtin(&self, things: &str) -> Result<(), CliError> {
         if self.is_builtin {
@@ -323,17 +335,11 @@ impl Cli {
                 Ok(Exit::AsExpected)
             }
             Some(Command::Man) => {
-                clap_mangen::Man::new(self.command()).render(output.writer())?;
+                man::write(self.command(), output.writer())?;
                 Ok(Exit::AsExpected)
             }
         }
     }
-}
-
-/// The declaration of all commands and options of the program `orrery`.
-#[doc(hidden)]
-pub fn declaration() -> clap::Command {
-    help::command(true)
 }
 
 /// Reports the error, if there is one.
@@ -359,7 +365,11 @@ fn finish(cli: &Cli, result: Result<Exit, CliError>, output: &mut Output) -> Exi
 /// Clap's own message: help and version are no errors.
 fn usage(cli: &Cli, error: &clap::Error, output: &mut Output) -> Result<Exit, CliError> {
     if !error.use_stderr() {
-        output.message(&error.render())?;
+        // The help of a command shows only those options of single protocols that apply.
+        let fitted = cli.typed_protocol().and_then(|protocol| {
+            help::command_for(cli.is_builtin, Some(protocol)).try_get_matches().err()
+        });
+        output.message(&fitted.as_ref().unwrap_or(error).render())?;
         return Ok(Exit::AsExpected);
     }
     // Clap's own tip and usage could point elsewhere.

@@ -15,47 +15,75 @@ pub(in crate::cli) struct Conditions {
     /// The number of clients
     #[arg(long, value_name = "N", help_heading = CONDITIONS)]
     clients: Option<String>,
-    /// The length of the run in simulated time, such as 30s
+    /// The length of the run in simulated time, such as 30s.
+    ///
+    /// A protocol's usual requests and random faults go on for as much longer. Without this option, the run goes on beyond its last
+    /// fault.
     #[arg(long, value_name = "TIME", help_heading = CONDITIONS)]
     duration: Option<String>,
-    /// How long a message travels: 50ms, 10ms..80ms (repeatable). Maelstrom's workloads take a mean in milliseconds
+    /// How long a message travels: 50ms, 10ms..80ms (repeatable).
+    ///
+    /// With a range, each message takes a random time. `300ms@2s..5s` adds this delay from second 2 to second 5. Maelstrom's
+    /// workloads take a mean in milliseconds.
     #[arg(long, value_name = "TIME", help_heading = CONDITIONS)]
     latency: Vec<String>,
-    /// Lose a share or a kind of messages: 10%, 50%@2s..5s, Commit, AppendEntries:30%@2s..5s (repeatable)
+    /// Lose a share or a kind of messages: 10%, 50%@2s..5s, Commit (repeatable).
+    ///
+    /// `10%` loses that share of all messages, and `50%@2s..5s` loses half of them during that span. `Commit` loses all messages of
+    /// that kind, and `Commit:30%` loses some of them.
     #[arg(long, value_name = "SHARE", help_heading = CONDITIONS)]
     loss: Vec<String>,
-    /// Split the network: 2s..5s, leader@2s, n1,n2/n3@2s..5s (repeatable)
+    /// Split the network: 2s..5s, leader@2s, n1,n2/n3@2s..5s (repeatable).
+    ///
+    /// `2s..5s` splits the nodes into random halves for that span. `leader@2s` cuts off one node for the rest of the run.
+    /// `n1,n2/n3` names two sides, and any other nodes form a third side. `3/2` makes sides of three and two nodes. `'n1>n2'` cuts
+    /// only one direction. `ring` and `bridge` are partial partitions.
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     partition: Vec<String>,
-    /// Cut single links: n1-n4,n2-n5@2s..5s, or 'n1>n2' for one direction (repeatable)
+    /// Cut single links: n1-n4,n2-n5@2s..5s (repeatable).
+    ///
+    /// This example cuts two links in both directions. `'n1>n2'` cuts only one direction.
     #[arg(long, value_name = "LINKS@WHEN", help_heading = CONDITIONS)]
     cut: Vec<String>,
-    /// Crash nodes: leader, n1,n2@2s, 40%@2s..5s (repeatable). WHEN is a time, a span, a moment of the protocol
-    /// (coordinator@voted, n3@precommit..+3s) or a predicate. Without it, a fault hits while the protocol is at work
+    /// Crash nodes: leader, n1,n2@2s, 40%@2s..5s (repeatable).
+    ///
+    /// With `n2@1s`, the node stays down. With `leader@2s..4s`, it restarts at 4 s. WHEN is a time, a span, a predicate, or a
+    /// moment of the protocol, as in `coordinator@voted` or `n3@precommit..+3s`. Without WHEN, a fault strikes while the protocol
+    /// is at work.
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     crash: Vec<String>,
-    /// Restart what has crashed, or reboot a running node: 5s, n1@5s, +1s after each crash (repeatable)
+    /// Restart crashed nodes, or reboot a running node: 5s, n1@5s, +1s (repeatable).
+    ///
+    /// `4s` restarts all nodes that have crashed by then. If no node ever crashes, it reboots the node that `--crash` alone would
+    /// hit. `n1@4s` restarts only n1, which first crashes if it is running. `+1s` restarts each node a second after its crash.
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     restart: Vec<String>,
-    /// Stop nodes for a while, with their memory intact: leader@2s..4s (repeatable)
+    /// Stop nodes for a while: leader@2s..4s (repeatable).
+    ///
+    /// The node handles nothing during that span, but keeps its memory.
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     pause: Vec<String>,
-    /// Restart nodes with empty disks: n1@2s (repeatable)
+    /// Restart nodes with empty disks: n1@2s (repeatable).
+    ///
+    /// Most protocols assume that this never happens.
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     wipe: Vec<String>,
-    /// Let a clock jump, drift or stop: n2:+500ms, leader:-10%@2s, n1:stop@2s..5s (repeatable)
+    /// Let a clock jump, drift or stop: n2:+500ms, leader:-10%@2s, n1:stop@2s..5s (repeatable).
+    ///
+    /// `n2:+10%` and `n2:2x` let the node's clock run fast, and `stop` lets it stand still. `n2:+500ms` moves the node's wall
+    /// clock, which its timers ignore.
     #[arg(long, value_name = "WHO:HOW@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     clock: Vec<String>,
-    /// Draw faults from the seed, as the sweep of a protocol does if none are given
+    /// Add the random faults that a sweep of the protocol draws from the same seed
     #[arg(long, help_heading = CONDITIONS)]
     pub random_faults: bool,
-    /// Gossip: to how many nodes a node passes a rumor in a round
+    /// For gossip, the number of nodes to which a node passes a rumor in each round
     #[arg(long, value_name = "N", help_heading = CONDITIONS)]
     fanout: Option<String>,
-    /// Paxos: how many acceptors form a quorum
+    /// For Paxos, the number of acceptors that form a quorum
     #[arg(long, value_name = "N", help_heading = CONDITIONS)]
     quorum: Option<String>,
-    /// Commit: the participants that vote no, such as n2,n3
+    /// For the commit protocols, the participants that vote no on every transaction, such as n2,n3
     #[arg(long, value_name = "NODES", value_delimiter = ',', help_heading = CONDITIONS)]
     vote_no: Vec<String>,
 }

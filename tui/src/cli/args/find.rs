@@ -16,10 +16,10 @@ pub(in crate::cli) struct Shrink {
     /// The file for the scenario of the smaller run [default: named after scenario, seed and bugs, in this folder]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// The maximum number of runs
+    /// The maximum number of runs that shrinking tries
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(1..))]
     pub max_runs: u64,
-    /// Stop after this long with the smallest run so far, as Ctrl-C does; 0s for no limit
+    /// Stop after this long with the smallest run so far, as Ctrl-C does. 0s means no limit
     #[arg(long, value_name = "DURATION", default_value_t = orrery_harness::shrink::TIME_LIMIT)]
     pub time: orrery_sim::Duration,
     /// Print one JSON object
@@ -28,7 +28,7 @@ pub(in crate::cli) struct Shrink {
     /// Print only the name of the file
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets about a failure: statistics, the nodes and further commands
+    /// Print the long form of a failure, as for a pipe: with statistics, the nodes and further commands
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
 }
@@ -38,7 +38,7 @@ pub(in crate::cli) struct Shrink {
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 #[command(
     mut_arg("what", |what| what.value_name("PROTOCOL|SCENARIO|FILE").help(
-        "A protocol's name, to search many random configurations; or a scenario, its file or a token, to stay within its configuration"
+        "With a protocol's name, the hunt searches many random configurations. With a scenario, its file or a token, it stays within that configuration"
     )),
     after_help = "Exit codes: 1 a run fails, 2 wrong usage or input, 3 nothing was found.\n\n\
     Example: orrery hunt raft --bug R13 --time 5min"
@@ -49,22 +49,23 @@ pub(in crate::cli) struct Hunt {
     /// Ask whether this can happen, in place of all checks. The answer is yes (exit code 1) or not found (3)
     #[arg(long, value_name = "PREDICATE")]
     pub find: Option<String>,
-    /// Stop after this long, such as 30s or 5min
+    /// Stop after this much real time, such as 30s or 5min
     #[arg(long, value_name = "DURATION")]
     pub time: Option<orrery_sim::Duration>,
-    /// Stop after this many events, once the runs under way have ended; the result is the same on any number of cores [default without --time: 10000000; 200000 for Linux programs]
+    /// Stop after this many events, once the runs under way have ended. The result is the same on any number of cores [default: no
+    /// limit with --time; otherwise 10000000, or 200000 for Linux programs]
     #[arg(long, value_name = "N", value_parser = count)]
     pub events: Option<u64>,
     /// Give each configuration one of these values, such as nodes=3,4,5 (repeatable)
     #[arg(long, value_name = "KEY=A,B,..")]
     pub vary: Vec<Override>,
-    /// Search only with these methods; a configuration in which none of them works gets whole runs [default: all but exhaustive]
+    /// Search only with these methods. A configuration in which none of them works gets ordinary runs [default: all but exhaustive]
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
-    /// Go on after a failure until the time or the events are spent, and report one counterexample for each violated rule
+    /// Go on after a failure until the time or the events are spent, and report one counterexample for each violated property
     #[arg(long, conflicts_with = "find")]
     pub keep_going: bool,
-    /// Also list stale replies and late duplicates, which most correct protocols have
+    /// Among the suspects, also list stale replies and late duplicates, which most correct protocols have
     #[arg(long)]
     pub all_suspects: bool,
     /// The number of threads [default: one per core]
@@ -85,7 +86,7 @@ pub(in crate::cli) struct Hunt {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets about a failure: statistics, the nodes and further commands
+    /// Print the long form of a failure, as for a pipe: with statistics, the nodes and further commands
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
 }
@@ -101,8 +102,8 @@ fn method() -> impl TypedValueParser<Value = Method> {
 /// Any message may arrive next, any timer may expire, a disk may answer at any time, and the allowed faults may happen at any time.
 /// Without --from, exploring starts when all nodes have started, and the scenario's own plan does not happen.
 ///
-/// If you give no bound, the bounds rise step by step with frozen time, and the result is that of the largest complete search.
-/// If you give any, there is one search, and the other bounds have their defaults.
+/// If you give no bound, the bounds rise step by step with frozen time, and the result is that of the largest complete search. If
+/// you give any, there is one search, and the other bounds have their defaults.
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 #[command(
@@ -131,7 +132,8 @@ pub(in crate::cli) struct Explore {
     /// How many messages may be duplicated [default: 0]
     #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub duplicates: Option<u32>,
-    /// How many crashes may happen; a node restarts at any time, with any prefix of its unsynced changes, unless the protocol is crash-stop [default: 0]
+    /// How many crashes may happen. Unless the protocol is crash-stop, a node restarts at any time, with any prefix of its unsynced
+    /// changes [default: 0]
     #[arg(long, value_name = "N", help_heading = "Bounds", conflicts_with = "budget")]
     pub crashes: Option<u32>,
     /// How many timers may expire in total [default: any number]
@@ -146,16 +148,16 @@ pub(in crate::cli) struct Explore {
     /// Stop a search that needs more memory [default: two thirds of what is available]
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: Option<u32>,
-    /// How many threads search; the result does not depend on it [default: one per core]
+    /// How many threads search. The result does not depend on it [default: one per core]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     pub jobs: usize,
-    /// Stop every clock; required by protocols that read clocks
+    /// Stop every clock. A protocol that reads clocks needs this
     #[arg(long)]
     pub freeze_time: bool,
-    /// Treat states as equal that differ only in which of several equal nodes is which
+    /// Treat two states as equal if they differ only by an exchange of nodes that are alike
     #[arg(long)]
     pub symmetry: bool,
-    /// Explore the newest state first, which needs less memory and finds longer sequences; it uses one thread
+    /// Explore the newest state first, on one thread. This needs less memory, and finds longer sequences
     #[arg(long)]
     pub depth_first: bool,
     /// The scenario file for the counterexample, or a plan file if it ends in .plan.toml [default: named after scenario and seed, in this folder]
@@ -167,7 +169,7 @@ pub(in crate::cli) struct Explore {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets about a failure: statistics, the nodes and further commands
+    /// Print the long form of a failure, as for a pipe: with statistics, the nodes and further commands
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
 }
@@ -175,7 +177,8 @@ pub(in crate::cli) struct Explore {
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct Sweep {
-    /// A protocol, which gets random faults unless some are given; a scenario's name, a path to a .toml file, or a pattern for many scenarios such as 'raft/*'
+    /// A protocol, a scenario's name, a path to a .toml file, or a pattern for many scenarios such as `'raft/*'`. A protocol gets
+    /// random faults unless you give some
     #[arg(value_name = "NAME|FILE|PATTERN")]
     pub what: String,
     /// The seeds from A up to, but not including, B
@@ -195,17 +198,17 @@ pub(in crate::cli) struct Sweep {
     /// Stop at the first seed whose run is not as expected
     #[arg(long)]
     pub stop_at_failure: bool,
-    /// How many of the runs that are not as expected to show [default: 10; with a pattern, 1 for each scenario]
+    /// The number of unexpected runs that are shown [default: 10; with a pattern, 1 for each scenario]
     #[arg(long, value_name = "N")]
     pub failures: Option<usize>,
-    /// Save every run in a file, so that the same command resumes the sweep; `tui FILE` shows its progress
+    /// Save every run in a file, so that the same command resumes the sweep. `tui FILE` shows its progress
     #[arg(long, value_name = "FILE")]
     pub progress: Option<PathBuf>,
     /// Run one part of the seeds, such as 1/4. `auto` reads from the environment which part this is: Slurm, PBS, Grid
     /// Engine, Kubernetes and CI services set it. `merge` combines the progress files of all parts
     #[arg(long, value_name = "I/N|auto")]
     pub shard: Option<ShardChoice>,
-    /// Run nothing, and print the sweep as a batch job for this system: shards, and a step that merges them
+    /// Run nothing, and print a batch job for this system, which runs the sweep in shards and then merges them
     #[arg(long, value_name = "SYSTEM", value_enum, conflicts_with_all = ["shard", "progress", "jobs", "stop_at_failure", "failures", "json", "quiet", "plot"])]
     pub emit: Option<System>,
     /// With --emit: the number of shards
@@ -222,7 +225,7 @@ pub(in crate::cli) struct Sweep {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets about a failure: statistics, the nodes and further commands
+    /// Print the long form of a failure, as for a pipe: with statistics, the nodes and further commands
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
 }
@@ -241,13 +244,13 @@ pub(in crate::cli) enum System {
 /// The parts of a sweep, in any order.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Merge {
-    /// The progress files of all shards, or of adjacent ranges of seeds; or the folder of `orrery serve`
+    /// The progress files of all shards, or of adjacent ranges of seeds. For a real cluster, name the folder of `orrery serve`
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
-    /// Write the progress file of the whole sweep, the same as that of a single sweep; or the recording of a cluster
+    /// Write the progress file that a single sweep of all seeds would have written. For a real cluster, write its recording
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// How many of the runs that are not as expected to show
+    /// The number of unexpected runs that are shown
     #[arg(long, value_name = "N", default_value_t = 10)]
     pub failures: usize,
     /// Print one JSON object
@@ -256,7 +259,7 @@ pub(in crate::cli) struct Merge {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets about a failure: statistics, the nodes and further commands
+    /// Print the long form of a failure, as for a pipe: with statistics, the nodes and further commands
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
 }
@@ -270,9 +273,9 @@ pub(in crate::cli) struct Merge {
     Example: orrery check history.edn --model cas-register --init 0"
 )]
 pub(in crate::cli) struct Check {
-    /// The recorded history; `-` reads standard input
+    /// The file with the recorded history. `-` reads standard input
     pub file: Option<PathBuf>,
-    /// The model that the history must satisfy; `list` shows all models
+    /// The model that the history must satisfy. `list` shows all models
     #[arg(long, value_name = "MODEL")]
     pub model: String,
     /// The state before the first operation, if the model does not define it
@@ -284,7 +287,7 @@ pub(in crate::cli) struct Check {
     /// The format of the file: jsonl, edn, etcd-log, kv-log, elle-json, awdit, plume [default: detected]
     #[arg(long, value_name = "NAME")]
     pub format: Option<String>,
-    /// Another setting of the model (repeatable); `--model list` shows all settings
+    /// A setting of the model, as `--model list` describes it (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = pair)]
     pub set: Vec<(String, String)>,
     /// The result that counts as success

@@ -11,7 +11,7 @@ use crate::ui::Place;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Export {
-    /// The format to write
+    /// The format of the export
     #[arg(value_enum)]
     pub format: Format,
     #[command(flatten)]
@@ -61,10 +61,10 @@ pub(in crate::cli) struct Why {
 pub(in crate::cli) struct Inevitable {
     #[command(flatten)]
     pub which: Which,
-    /// How many other endings to draw after each event that is tested
+    /// How many other endings of the run are drawn after each event that is tested
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub runs: u64,
-    /// How many events to test, evenly spread over the run; then as many again, close to the decisive one
+    /// How many events are tested, evenly spread over the run. As many again are then tested close to the decisive one
     #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(2..=1_000))]
     pub points: u64,
     /// Print one JSON object
@@ -121,7 +121,7 @@ pub(in crate::cli) struct Class {
     /// Hide later events, goals and the verdict until the cursor reaches them
     #[arg(long, requires = "what")]
     pub predict: bool,
-    /// Start without the details, also at the event or the time of --at
+    /// Start with the details hidden, even if --at names an event or a time
     #[arg(long, requires = "what")]
     pub projector: bool,
 }

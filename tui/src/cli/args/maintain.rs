@@ -1,4 +1,4 @@
-//! The options of the commands that check Orrery itself.
+//! The options of the commands that check Orrery itself. The hidden ones of `bugs` maintain `tui/bug-tokens.txt` and its tables.
 
 use std::path::PathBuf;
 
@@ -12,38 +12,38 @@ pub(in crate::cli) struct Bugs {
     /// Show these bugs with their code: ids such as R7, or names such as longer-log-wins
     #[arg(value_name = "ID|NAME")]
     pub ids: Vec<String>,
-    /// Print one JSON array; with --verify or --table, one JSON object
+    /// Print one JSON array
     #[arg(long)]
     pub json: bool,
     /// Replay the committed token of each bug, and fail if a bug is not caught
-    #[arg(long)]
+    #[arg(long, hide = true)]
     pub verify: bool,
     /// Shrink the run of each bug's committed token, and print its size before and after (Markdown)
-    #[arg(long, conflicts_with_all = ["json", "verify", "table"])]
+    #[arg(long, hide = true, conflicts_with_all = ["json", "verify", "table"])]
     pub shrink: bool,
     /// Measure how fast each bug is found, and write a table to a file (Markdown)
     ///
     /// Every search is saved in FILE.searches.jsonl. The same command resumes where it was interrupted, and repeats only
     /// searches whose runs have changed.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, hide = true, value_name = "FILE")]
     pub table: Option<PathBuf>,
     /// With --table: write the tokens of the runs that were found to a file
-    #[arg(long, value_name = "FILE", requires = "table")]
+    #[arg(long, hide = true, value_name = "FILE", requires = "table")]
     pub tokens: Option<PathBuf>,
     /// With --verify, --table or --shrink: take only this bug (repeatable); the files keep their entries for other bugs
-    #[arg(long, value_name = "ID")]
+    #[arg(long, hide = true, value_name = "ID")]
     pub only: Vec<String>,
     /// With --table: keep the results of the searches, and measure again their time and the size of their shrunk runs
-    #[arg(long, requires = "table", conflicts_with_all = ["fresh", "tokens"])]
+    #[arg(long, hide = true, requires = "table", conflicts_with_all = ["fresh", "tokens"])]
     pub costs: bool,
     /// With --table: discard the saved searches, and repeat all
-    #[arg(long, requires = "table")]
+    #[arg(long, hide = true, requires = "table")]
     pub fresh: bool,
     /// With --table: the number of searches; search b starts at seed b million
-    #[arg(long, default_value_t = 20, requires = "table", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, hide = true, default_value_t = 20, requires = "table", value_parser = clap::value_parser!(u64).range(1..))]
     pub bases: u64,
     /// With --table: how many seeds a search tries before it gives up
-    #[arg(long, default_value_t = 100_000, requires = "table", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(long, hide = true, default_value_t = 100_000, requires = "table", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub limit: u64,
 }
 

@@ -51,7 +51,7 @@ pub(super) enum Command {
     New(New),
     /// Run a protocol or a scenario once and report what happened
     Run(Run),
-    /// Take the commands of Maelstrom and Gossip Glomers as they are typed
+    /// Test a node with the command line of Maelstrom, as Gossip Glomers does
     #[cfg(feature = "builtin")]
     #[command(subcommand)]
     Maelstrom(super::maelstrom::Command),
@@ -72,7 +72,7 @@ pub(super) enum Command {
     Explore(Explore),
     /// Compare protocols with the same clients, links, seeds and faults
     Compare(Compare),
-    /// List the planted bugs, show their code, or verify that each is caught
+    /// List the planted bugs, or show their code
     Bugs(Bugs),
     /// Check a recorded history of any system
     Check(Check),
@@ -82,6 +82,7 @@ pub(super) enum Command {
     VerifyDeterminism(Verify),
     /// Measure the cost of a simulated message, or of a state of a model
     #[cfg(feature = "builtin")]
+    #[command(hide = true)]
     Bench(Bench),
     /// Write a run as a picture, a trace, a log, a test or a page
     Export(Export),
@@ -106,16 +107,16 @@ pub(super) enum Command {
     Lecturer(super::lecturer::args::Command),
     /// Print the JSON Schema of scenario files or lessons
     Schema {
-        /// The kind of file
+        /// The kind of file whose schema is printed
         #[arg(value_enum, default_value_t = SchemaOf::Scenario)]
         of: SchemaOf,
     },
     /// Print a completion script for a shell
     Completions {
-        /// The shell
+        /// The shell that gets the completions
         shell: Shell,
     },
-    /// Print the manual page
+    /// Print the manual page, with the options of all commands
     Man,
 }
 
@@ -142,7 +143,7 @@ pub(super) struct Which {
     pub set: Vec<Override>,
     #[command(flatten)]
     pub shorthands: Shorthands,
-    /// Switch a planted bug on (repeatable); `orrery bugs` lists them
+    /// Switch on one of the planted bugs that `orrery bugs` lists (repeatable)
     #[arg(long = "bug", value_name = "ID")]
     pub bugs: Vec<String>,
     /// A plan file, which adds faults and requests to those of the scenario or replaces them

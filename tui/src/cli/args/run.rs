@@ -18,10 +18,10 @@ pub(in crate::cli) struct Run {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets: the nodes, every check and statistic, the faults and the digest
+    /// Print the long form, as for a pipe: with the nodes, every check and statistic, the faults and the digest
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
-    /// Record the run in a file; `tui FILE` opens it, `replay FILE` reproduces the run and compares
+    /// Record the run in a file. `tui FILE` opens it, and `replay FILE` repeats the run and compares the two
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
     /// Write the clients' history to a file for `check`: Jepsen's EDN if the name ends in .edn, otherwise JSON Lines
@@ -30,7 +30,7 @@ pub(in crate::cli) struct Run {
     /// If the run fails, make it as small as possible and write it as a scenario, as `orrery shrink` does
     #[arg(long, conflicts_with_all = ["json", "quiet"])]
     pub shrink: bool,
-    /// Then open the smallest run in the debugger
+    /// With --shrink, open the smallest run in the debugger
     #[arg(long, requires = "shrink")]
     pub tui: bool,
 }
@@ -47,7 +47,7 @@ pub(in crate::cli) struct Replay {
     /// Print only the verdict
     #[arg(long, short)]
     pub quiet: bool,
-    /// On a terminal, print all that a pipe gets: the nodes, every check and statistic, the faults and the digest
+    /// Print the long form, as for a pipe: with the nodes, every check and statistic, the faults and the digest
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
     /// Give one node its inputs again in an ordinary process, where breakpoints work. It must use one of Orrery's libraries
@@ -64,7 +64,7 @@ pub(in crate::cli) struct Replay {
 /// Which runs are compared.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Compare {
-    /// Scenarios or files; one with `[[compare]]` stands for all entries of that list
+    /// The protocols, scenarios or files to compare. A file with `[[compare]]` stands for all entries of that list
     #[arg(value_name = "SCENARIO|FILE", required = true)]
     pub what: Vec<String>,
     /// Run each scenario with each of these protocols. A protocol that a scenario was not written for has its default
@@ -76,7 +76,7 @@ pub(in crate::cli) struct Compare {
     pub vary: Option<Override>,
     #[command(flatten)]
     pub plot: crate::cli::plot::Options,
-    /// Compare only these, by their names in the table (repeatable)
+    /// Compare only the entries with these names in the table (repeatable)
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub only: Vec<String>,
     /// The seed of all random values [default: the scenario's]

@@ -18,7 +18,7 @@ macro_rules! shorthands {
             /// Also check each call of a handler against the protocol's conformance rules
             #[arg(long)]
             conformance: bool,
-            /// The program that each node runs, with its arguments; also a .wasm file, or the folder of a Go program
+            /// The program that each node runs, with its arguments. It can also be a .wasm file, or the folder of a Go program
             #[arg(long, visible_alias = "bin", value_name = "COMMAND", help_heading = PROGRAM)]
             pub command: Option<String>,
             /// Run an unmodified node for Maelstrom (Python, Node.js, Go) in simulated time, so that runs are reproducible and shrink
@@ -42,20 +42,20 @@ macro_rules! shorthands {
 }
 
 shorthands! {
-    node_count "N" "The number of nodes"
+    node_count "N" "The number of nodes [default: 5]"
     node_names "n1,n2,.." "The names of the nodes, in place of their number"
-    time_limit "SECONDS" "How long clients make requests"
-    rate "N" "The requests per second of all clients together"
-    concurrency "N" "The number of clients; 2n is two for each node"
-    latency_dist "NAME" "The distribution of the latency: constant, uniform or exponential"
-    nemesis "A,B,.." "The faults that come and go: partition, kill, pause"
-    nemesis_interval "SECONDS" "The mean time between two actions of the nemesis"
-    topology "NAME" "The neighbours that a broadcast is told: grid, line, total, tree2, tree3 or tree4"
+    time_limit "SECONDS" "The seconds in which clients make requests [default: 60]"
+    rate "N" "The requests per second of all clients together. There are fewer if replies take time [default: 5]"
+    concurrency "N" "The number of clients, where 2n means two for each node [default: 1n, but 2n for lin-kv]"
+    latency_dist "NAME" "The distribution of the latency: constant, uniform or exponential [default: constant]"
+    nemesis "A,B,.." "The faults that come and go, which are any of partition, kill and pause"
+    nemesis_interval "SECONDS" "The mean time between a fault of the nemesis and its end [default: 10]"
+    topology "NAME" "The neighbours that the nodes of a broadcast are told: grid, line, total, tree2, tree3 or tree4 [default: grid]"
     availability "SHARE" "The share of operations that must succeed: total, or a number from 0 to 1"
-    consistency_models "A,B,.." "The isolation levels that transactions must have"
+    consistency_models "A,B,.." "The isolation levels that transactions must have [default: strict-serializable]"
     key_count "N" "The number of keys that are in use at one time"
-    max_txn_length "N" "The largest number of steps in a transaction"
-    max_writes_per_key "N" "The number of writes after which a key is replaced"
+    max_txn_length "N" "The largest number of steps in a transaction [default: 4]"
+    max_writes_per_key "N" "The average number of writes after which a key is replaced"
 }
 
 impl Shorthands {

@@ -28,9 +28,9 @@ pub(in crate::cli) struct New {
 pub(in crate::cli) enum NewWhat {
     /// Write a scenario file that runs without changes
     Scenario(Box<NewScenario>),
-    /// Write a lesson on a scenario, with every kind of step
+    /// Write a short lesson on a scenario, to start your own from
     Lesson {
-        /// The name; the file is NAME.toml
+        /// The file is called NAME.toml
         name: String,
     },
     /// Write a small assignment with tests and solutions, or check one
@@ -49,7 +49,7 @@ pub(in crate::cli) enum NewWhat {
     Node {
         /// The name of its folder
         name: String,
-        /// The language
+        /// The language of the node
         #[arg(long = "in", value_enum, ignore_case = true, default_value_t = Language::Python)]
         language: Language,
     },
@@ -69,7 +69,7 @@ pub(in crate::cli) enum NewWhat {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct NewScenario {
-    /// The name; the file is NAME.toml. The name of a protocol or a built-in scenario also chooses it
+    /// The file is called NAME.toml. If NAME is a protocol or a built-in scenario, the file starts from it
     pub name: String,
     /// The protocol or the built-in scenario to start from [default: NAME if that is one, otherwise raft]
     #[arg(long, value_name = "NAME")]
@@ -106,7 +106,7 @@ pub(in crate::cli) struct Lesson {
     /// Print the lesson as Markdown, with the answers folded away
     #[arg(long)]
     pub text: bool,
-    /// Check that the lesson's run has all its places and answers, and that its task can be solved
+    /// Check that everything in the lesson happens in its run, and that its task can be solved
     #[arg(long, conflicts_with = "text")]
     pub check: bool,
     /// Say whether the run of this token solves the task

@@ -9,6 +9,7 @@ use orrery_sim::base::Base;
 
 use super::{Interpreter, command};
 use crate::cli::args::{CONDITIONS, MAELSTROM};
+use crate::cli::help::applies_to;
 use crate::ui::editor::experiments::Completions;
 
 /// The most nodes that are offered.
@@ -37,8 +38,11 @@ impl Interpreter {
                 Completions { start, help: None, offers: self.names().clone() }
             }
             _ => {
+                let protocol = earlier.first().and_then(|name| self.protocol(name));
+                let applies = |flag: &&Arg| protocol.is_none_or(|it| applies_to(flag, it));
                 let offer = |it: &Arg| Some((format!("--{} ", it.get_long()?), help(it)));
-                Completions { start, help: None, offers: flags.iter().filter_map(offer).collect() }
+                let offers = flags.iter().filter(applies).filter_map(offer).collect();
+                Completions { start, help: None, offers }
             }
         };
         let typed = &text[completions.start..];
@@ -57,6 +61,10 @@ impl Interpreter {
             let offer = |it: Scenario| (format!("{} ", it.name()), it.title().to_string());
             bases.chain(catalogue.list()).map(offer).collect()
         })
+    }
+
+    fn protocol(&self, name: &str) -> Option<&Subject> {
+        self.cli.registry.get(self.cli.catalogue.load(name).ok()?.protocol())
     }
 
     /// What is known about the run of these words. No program is started for this.

@@ -61,19 +61,19 @@ pub(in crate::cli) struct ExportCourse {
     /// The language of the template repository: python, java, go or rust
     #[arg(long = "in", value_name = "LANGUAGE", default_value = "python")]
     pub language: Language,
-    /// The services install this wheel of `orrery-lab` for Linux, and compile nothing
+    /// The grading services install this wheel of `orrery-lab` for Linux, and compile nothing
     #[arg(long, value_name = "FILE", required_unless_present_any = ["git", "program"], conflicts_with_all = ["git", "program"])]
     pub wheel: Option<PathBuf>,
-    /// The services build Orrery from this repository instead
+    /// The grading services build Orrery from this repository, in place of a wheel
     #[arg(long, value_name = "ADDRESS")]
     pub git: Option<String>,
-    /// The services get this build of Orrery instead. It must run on their Ubuntu, on x86-64
+    /// The grading services get this build of Orrery, in place of a wheel. It must run on their Ubuntu, on x86-64
     #[arg(long, value_name = "FILE", conflicts_with = "git")]
     pub program: Option<PathBuf>,
     /// The course file
     #[arg(long, value_name = "FILE", default_value = Course::FILE)]
     pub course: PathBuf,
-    /// The folder for the files; an earlier kit there is replaced [default: export/ASSIGNMENT]
+    /// The folder for the files. An earlier export there is replaced [default: export/ASSIGNMENT]
     #[arg(long, value_name = "FOLDER")]
     pub out: Option<PathBuf>,
 }

@@ -21,7 +21,7 @@ const BINS: i128 = 30;
 #[derive(Debug, clap::Args)]
 #[group(skip)]
 pub(super) struct Options {
-    /// Draw this statistic over the runs. `compare --vary` takes several: p99,goodput
+    /// Draw this statistic over the runs. `compare --vary` takes several, such as p99,goodput
     #[arg(long, value_name = "STATISTIC", conflicts_with = "json")]
     pub plot: Option<String>,
     /// With --plot: also write the drawing to this file

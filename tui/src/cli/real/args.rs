@@ -27,7 +27,7 @@ pub(in crate::cli) struct Serve {
     /// `raft`, or a scenario whose nodes, clients and checks the cluster gets [default: that of the folder]
     #[arg(value_name = "PROTOCOL|SCENARIO|FILE")]
     pub what: Option<String>,
-    /// Where the nodes keep their files. A cluster that is there continues
+    /// The folder in which the nodes keep their files. If it has a cluster already, that cluster continues
     #[arg(long, default_value = FOLDER)]
     pub folder: PathBuf,
     /// The address of each node. There is no authentication [default: loopback, from port 7101]
@@ -36,7 +36,7 @@ pub(in crate::cli) struct Serve {
     /// Run only this node, in this process
     #[arg(long, value_name = "n1")]
     pub node: Option<NodeId>,
-    /// The most that the call logs of each node take, such as 500kB or 1GB. The folder remembers it [default: 16MB]
+    /// The largest size of each node's call logs, such as 500kB or 1GB. The folder remembers it [default: 16MB]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub log_limit: Option<u64>,
     /// End when standard input ends
@@ -45,7 +45,7 @@ pub(in crate::cli) struct Serve {
     /// Set a variable, a parameter of the protocol, or a key of the file (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE", requires = "what")]
     pub set: Vec<Override>,
-    /// Switch a planted bug on (repeatable); `orrery bugs` lists them
+    /// Switch on one of the planted bugs that `orrery bugs` lists (repeatable)
     #[arg(long = "bug", value_name = "ID", requires = "what")]
     pub bugs: Vec<String>,
     #[command(flatten)]

@@ -50,7 +50,7 @@ pub(in crate::cli) struct Start {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Test {
-    /// Test only this requirement, even if those that it needs fail; in MIT's Go labs: a part, such as log or 3B
+    /// Test only this requirement, even if those that it needs fail. In MIT's Go labs, name a part, such as log or 3B
     pub requirement: Option<String>,
     /// Test every requirement, as grading does
     #[arg(long, conflicts_with = "requirement")]
@@ -95,7 +95,7 @@ pub(in crate::cli) struct HandIn {
 #[command(group(ArgGroup::new("trial").args(["check", "mutants"])))]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct NewAssignment {
-    /// The name of its folder; with --check or --mutants, also a built-in assignment
+    /// The name of the assignment's folder. With --check or --mutants, it can also be a built-in assignment
     pub name: String,
     /// Start from a copy of this assignment, with its tests and solutions
     #[arg(long, value_name = "ASSIGNMENT", conflicts_with = "trial")]
@@ -109,10 +109,10 @@ pub(in crate::cli) struct NewAssignment {
     /// Try the reference with this many seeds for each scenario
     #[arg(long, requires = "check", value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MAX_SEEDS))]
     pub seeds: Option<u64>,
-    /// Check only this requirement, or try only the mutants whose names contain this; can be repeated
+    /// Check only this requirement, or try only the mutants whose names contain this text (repeatable)
     #[arg(long, requires = "trial", value_name = "NAME")]
     pub only: Vec<String>,
-    /// Write nothing: count the mutants of the reference that the tests reject
+    /// Write nothing, and count the mutants of the reference that the tests reject
     #[arg(long, conflicts_with = "seeds")]
     pub mutants: bool,
     /// Try only this many mutants, drawn at random [default: all; with --check, 8]

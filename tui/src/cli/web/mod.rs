@@ -40,7 +40,7 @@ pub(super) struct Web {
     /// Where the page opens: an event's number, a time such as 1.2s, `violation`, `end` or `start` [default: the violation, or else the start]
     #[arg(long, value_name = "PLACE", requires = "what")]
     at: Option<Place>,
-    /// The port on 127.0.0.1; 0 takes any free one [default: 8000, or a free one if that is in use]
+    /// The port on 127.0.0.1. With 0, any free one is taken [default: 8000, or a free one if that is in use]
     #[arg(long)]
     port: Option<u16>,
     /// Serve nothing, and write the files into this folder, for any web server
