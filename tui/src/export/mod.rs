@@ -182,6 +182,14 @@ impl Format {
     /// The largest number of events that is useful in such a file; `None` if there is no limit.
     fn most(self, session: &dyn Session) -> Option<u64> {
         match self {
+            Self::Svg | Self::Html if !svg::has_diagram(session) => None,
+            _ => self.event_limit(),
+        }
+    }
+
+    /// The same for any run that is small enough to have a diagram.
+    pub const fn event_limit(self) -> Option<u64> {
+        match self {
             Self::Jsonl
             | Self::Shiviz
             | Self::Perfetto
@@ -191,7 +199,6 @@ impl Format {
             | Self::Figure
             | Self::Screenshot
             | Self::Animation => None,
-            Self::Svg | Self::Html if !svg::has_diagram(session) => None,
             Self::Mermaid => Some(500),
             Self::Svg | Self::Dot | Self::Html | Self::Sequence => Some(5_000),
             Self::Asciicast => Some(2_000),

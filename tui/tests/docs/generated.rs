@@ -84,6 +84,16 @@ pub(super) fn table<const N: usize>(
     text
 }
 
+/// The text in backquotes.
+pub(super) fn code(text: &str) -> String {
+    format!("`{text}`")
+}
+
+/// Each text in backquotes, with commas between them.
+pub(super) fn codes(texts: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    texts.into_iter().map(|text| code(text.as_ref())).collect::<Vec<_>>().join(", ")
+}
+
 fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -6,7 +6,13 @@
 //! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks, the pictures and their links to the lab.
 //! The modules generate the tables of the reference.
 
+mod commands;
+mod course_keys;
+mod debugger_keys;
+mod environment;
 mod generated;
+mod schema_keys;
+mod textbook;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -27,22 +33,45 @@ fn must_update() -> bool {
     std::env::var_os("UPDATE_DOCS").is_some()
 }
 
-/// The pages in this folder and below it.
-fn pages_in(folder: &Path) -> Vec<PathBuf> {
-    let mut pages = Vec::new();
+/// The files with this extension in a folder and below it.
+fn files_in(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.ends_with("target") || path.ends_with("node_modules") {
             continue;
         }
         if path.is_dir() {
-            pages.extend(pages_in(&path));
-        } else if path.extension().is_some_and(|extension| extension == "md") {
-            pages.push(path);
+            files.extend(files_in(&path, extension));
+        } else if path.extension().is_some_and(|it| it == extension) {
+            files.push(path);
         }
     }
-    pages.sort();
-    pages
+    files.sort();
+    files
+}
+
+fn pages_in(folder: &Path) -> Vec<PathBuf> {
+    files_in(folder, "md")
+}
+
+/// The Rust files of the crates that users get, without their integration tests.
+fn product_sources() -> Vec<PathBuf> {
+    let folders = [
+        "check",
+        "course",
+        "explore",
+        "harness",
+        "process",
+        "protocols",
+        "scenarios",
+        "sim",
+        "tui",
+    ];
+    let files = folders.iter().flat_map(|folder| files_in(&root().join(folder), "rs"));
+    let is_source =
+        |file: &PathBuf| file.strip_prefix(root()).unwrap().iter().any(|part| part == "src");
+    files.filter(is_source).collect()
 }
 
 /// The pages that may have such blocks.
@@ -372,6 +401,23 @@ fn every_path_in_backticks_exists() {
     for page in others.chain(top) {
         for path in missing_paths(&prose(&page).join("\n")) {
             problems.push(format!("{} names {path}", page.display()));
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// Messages and comments send their readers to pages of the manual.
+#[test]
+fn every_page_that_the_code_names_exists() {
+    let mut problems = Vec::new();
+    for file in product_sources() {
+        let source = std::fs::read_to_string(&file).unwrap();
+        let words = source.split(|it: char| !it.is_alphanumeric() && !"./-_".contains(it));
+        for word in words.map(|word| word.trim_end_matches('.')) {
+            let is_page = word.starts_with("docs/") && Path::new(word).extension().is_some();
+            if is_page && !root().join(word).exists() {
+                problems.push(format!("{} names {word}", file.display()));
+            }
         }
     }
     assert!(problems.is_empty(), "{problems:#?}");
