@@ -79,7 +79,8 @@ fn as_in_maelstrom(option: Arg) -> Arg {
         }
         "latency" => option
             .value_name("MS")
-            .help("The mean latency between nodes, in milliseconds [default: 0]"),
+            .help("The mean latency between nodes, in milliseconds [default: 0]")
+            .long_help(None),
         "node_names" | "bugs" => option.hide(true),
         _ => option,
     }

@@ -67,7 +67,9 @@ fn commands_below(parent: &Command) -> Vec<&Command> {
 
 fn shown_options(command: &Command) -> Vec<&Arg> {
     let is_shown = |option: &&Arg| !option.is_hide_set() && option.get_id() != "help";
-    command.get_arguments().filter(is_shown).collect()
+    let mut options: Vec<&Arg> = command.get_arguments().filter(is_shown).collect();
+    options.sort_by_key(|option| !option.is_positional());
+    options
 }
 
 fn section(command: &Command, program: &Command) -> String {

@@ -72,9 +72,6 @@ impl Schema {
             return vec![(*value).to_string()];
         }
         if let Some(words) = schema["enum"].as_array() {
-            if words.len() > MOST_LISTED_WORDS {
-                return vec![String::from("name")];
-            }
             return words.iter().filter(|word| !word.is_null()).map(literal).collect();
         }
         if let Some(word) = schema.get("const") {
@@ -105,21 +102,23 @@ impl Schema {
         let forms = self.forms(schema).into_iter().chain(schema.get("items"));
         let tables: Vec<Vec<Key<'_>>> =
             forms.map(|form| self.keys(form)).filter(|keys| !keys.is_empty()).collect();
-        // One alternative does not need the keys of another.
-        let is_one_table = tables.len() == 1;
-        for key in tables.into_iter().flatten() {
+        for key in tables.iter().flatten() {
             if keys.iter().all(|known| known.name != key.name) {
-                keys.push(Key { is_required: key.is_required && is_one_table, ..key });
+                // One alternative does not need the keys of another.
+                let is_in_all =
+                    tables.iter().all(|it| it.iter().any(|other| other.name == key.name));
+                keys.push(Key { is_required: key.is_required && is_in_all, ..*key });
             }
         }
         keys
     }
 
     fn row(&self, path: &str, key: &Key<'_>) -> [String; 3] {
-        let mut values = self.values(key.schema).join(", ");
-        if values.is_empty() {
-            values = String::from("any");
-        }
+        let mut values = match self.values(key.schema) {
+            values if values.is_empty() => String::from("any"),
+            values if values.len() > MOST_LISTED_WORDS => String::from("name"),
+            values => values.join(", "),
+        };
         if key.is_required {
             values.push_str("; required");
         }

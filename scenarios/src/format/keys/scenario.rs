@@ -74,8 +74,8 @@ tables! {
         "latency": of_all_links("law", "This key is short for `link.latency`. With a time, as in `300ms@2s..5s`, it adds a delay during that time."),
         "loss": of_all_links("probability", "This key is short for `link.loss`. With a time, as in `50%@2s..5s`, it loses messages during that time."),
         "random_faults": flag("With `true`, the seed draws the protocol's usual random faults."),
-        "victim": text("The node or role that a fault such as `crash = true` hits if it names none. The protocol has a default."),
-        "at_work": text("The predicate at which a fault such as `crash = true` happens if it names no time. The protocol has a default."),
+        "victim": text("The node or role that a fault hits if it names none, as in `crash = true`. The protocol has a default."),
+        "at_work": text("The predicate at which a fault happens if it names no time, as in `crash = true`. The protocol has a default."),
     }, FaultKind::OF_NODES.map(short_fault).to_vec(), keys! {
         GROUPS: either("Several kinds of node, each with its own program, for the protocols `process` and `linux`. The first group begins at n1.", &[
             json!({ "type": "object", "additionalProperties": GROUP.schema() }),
@@ -129,7 +129,7 @@ tables! {
         "operation": json!({ "description": "The operation that the client invokes. In its texts and in the label, `{n}` is the number of the request." }),
     };
     CLIENTS("The clients, which send requests to the nodes. A number is short for `clients.count`. By default, there are none.") = keys! {
-        "count": json!({ "anyOf": [whole("The number of clients, at most a million. They are called c1, c2 and so on. `\"2n\"` means two for each node."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] }),
+        "count": json!({ "anyOf": [whole("The number of clients, at most a million. They are called c1, c2 and so on. `\"2n\"` means two for each node. A file with `format` needs this key."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] }),
         "mix": json!({
             "anyOf": [{ "type": "object" }, { "const": MIX_OF_TEST }],
             "description": "The relative frequency of each operation that the clients invoke, as in `{ put = 1, get = 2 }`, or `test` for those of a property test. Without this key, clients send only what the plan requests.",
@@ -216,8 +216,8 @@ tables! {
         "converge": one_or_more_texts("The fields that must become equal at all members. This key replaces `when`."),
         "after": text("The item of the plan from which `within` counts. Nothing before that item reaches the goal. The default is the start of the run."),
         "within": described("duration", "The time limit of the goal. The default is the end of the run."),
-        "stays": flag("With `true`, the condition must hold at every moment from the end of `within` to the end of the run."),
-        "recurs": flag("With `true`, the goal must be reached again and again until the end of the run, each time at most `within` after the time before."),
+        "stays": flag("With `true`, the condition must hold at every moment from the end of `within` to the end of the run. Such a goal needs `within`."),
+        "recurs": flag("With `true`, the goal must be reached again and again until the end of the run, each time at most `within` after the time before. A run that ends before the second time is due has not checked it."),
     };
 }
 
@@ -254,7 +254,7 @@ fn short_fault(kind: FaultKind) -> Key {
         json!({
             "type": ["string", "boolean", "array"],
             "items": { "type": ["string", "boolean"] },
-            "description": format!("One fault or a list of faults, each written as for the option `--{}`, such as `{}`. `true` is the option without a value.", kind.word(), kind.example()),
+            "description": format!("One fault or a list of faults, each written as for the option `--{}`, such as `{}`.", kind.word(), kind.example()),
             "examples": [kind.example()],
         })
     })

@@ -59,7 +59,13 @@ pub(in crate::cli) struct Hunt {
     /// Give each configuration one of these values, such as nodes=3,4,5 (repeatable)
     #[arg(long, value_name = "KEY=A,B,..")]
     pub vary: Vec<Override>,
-    /// Search only with these methods. A configuration in which none of them works gets ordinary runs [default: all but exhaustive]
+    /// Search only with these methods. By default, the hunt uses all but `exhaustive`.
+    ///
+    /// With `episodes`, an adversary chooses each step of short runs. With `phases`, one majority after the other works alone, and
+    /// is often interrupted. With `races`, operations and restarts overtake one held message or sync. With `rounds`, one node
+    /// after the other sends requests, and often lacks a response. `runs` makes whole runs, mostly with more faults than a sweep
+    /// has. `exhaustive` tries all orders of a few events at one or two nodes. A configuration in which no chosen method works
+    /// gets whole runs.
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
     /// Go on after a failure until the time or the events are spent, and report one counterexample for each violated property

@@ -40,7 +40,7 @@ pub(in crate::cli) struct Link {
     /// Where the page opens: an event's number, a time such as 1.2s, `violation`, `end` or `start` [default: the violation, or else the start]
     #[arg(long, value_name = "PLACE", value_parser = place)]
     pub at: Option<Place>,
-    /// The address of the lab [default: the variable `ORRERY_SITE`, or else that of `orrery web`]
+    /// The address of the web app [default: the variable `ORRERY_SITE`, or else that of `orrery web`]
     #[arg(long, value_name = "URL")]
     pub site: Option<String>,
 }

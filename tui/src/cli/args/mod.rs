@@ -86,9 +86,9 @@ pub(super) enum Command {
     Bench(Bench),
     /// Write a run as a picture, a trace, a log, a test or a page
     Export(Export),
-    /// Print the address of a run in the lab for browsers
+    /// Print the address of a run in the web app
     Link(Link),
-    /// Serve the lab for browsers on this machine, or write its files
+    /// Serve the web app on this machine, or write its files
     #[cfg(feature = "web")]
     Web(super::web::Web),
     /// Show what caused an event of a run
