@@ -128,6 +128,45 @@ pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sy
 ///
 /// In the examples, `test` is `orrery::sweep::<Server>(config)`, with any other settings and properties. A `Server` replicates a
 /// number, and clients send it `Op::Read` or `Op::Write(u64)`.
+///
+/// # The length of a run
+///
+/// A run ends when the time of [`after_heal`](Self::after_heal) has passed after the faults, and at least one second after them.
+/// For [`stays_after_heal`](Self::stays_after_heal) and [`recurs_after_heal`](Self::recurs_after_heal), it waits three times their time.
+///
+/// # Settings in each search
+///
+/// `.run` uses every setting but `.keep_going`. If another search cannot use one, it prints a line that names it, or refuses the test.
+///
+/// A hunt makes two kinds of run. In a short *episode*, an adversary chooses each step. A *whole run* is like one of `.run`, usually
+/// with more faults. In the table, "the same" means that the setting works as in `.run`.
+///
+/// | method | `.check`, `.hunt` | `.explore` |
+/// |---|---|---|
+/// | `.clients`, `.workload`, `.completed` | the same | the same, with a few operations |
+/// | `.patience` | the same | clients never retry |
+/// | `.nodes`, `.group`, `.clients_ask`, `.reads`, `.configured`, `.bug`, `.hangs_after` | the same | the same |
+/// | `.always`, `.monitor`, `.linearizable`, `.durable`, `.never_decreases` | the same | the same |
+/// | `.agrees_on_log`, `.agrees_on_entries`, `.agrees_on_value`, `.agrees_on_state` | the same | the same |
+/// | `.one_per_epoch`, `.leader_has_committed` | the same | the same |
+/// | `.after_heal`, `.stays_after_heal`, `.recurs_after_heal` | the same; episodes give them more time | ignored |
+/// | `.oracles`, `.harmless`, `.faults_for`, `.disks` | the same | ignored |
+/// | `.administration`, `.members`, `.converges` | the same | ignored |
+/// | `.keep_going` | reports each violated property | stops at the first failure, as `.run` does |
+/// | `.sometimes` | required by `.check`; `.hunt` names it if no whole run made it true | ignored |
+/// | `.faults` | the same | `Bounds` has the faults; a stated `.down_at_most` holds |
+/// | `.faults_of` | the same | decides which nodes may crash |
+/// | `.aimed`, `.aim_at`, `.heals_only_a_core` | in whole runs | ignored |
+/// | `.swarm` | in whole runs; episodes have only its kinds of faults | ignored |
+/// | `.outages` | in whole runs; see below | ignored |
+/// | `.plan` | in whole runs | only the plan's requests |
+/// | `.configs` | the same | the configuration that seed 0 draws |
+/// | `.links`, `.clocks` | the same | the topology, order of delivery and clock readings that seed 0 draws |
+/// | `.connections`, `.connection_timeouts`, `.upgrade_to`, `.without_rollbacks` | the same | refused |
+///
+/// The adversary does not control how long an outage lasts, so a hunt leaves out the faults that could break the range of `.outages`.
+/// With any such range, episodes have no pauses or disk stalls. If the range begins above zero, episodes have no crashes either, and
+/// whole runs have only the faults that `.run` would draw.
 #[derive(Clone)]
 #[must_use = "a test checks nothing until it is searched: end it with `.check()`"]
 pub struct PropertyTest<N: Testable> {

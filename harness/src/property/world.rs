@@ -60,6 +60,7 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Like [`clients`](Self::clients), with operations that are [made from their names](Workload::generator), and that write
     /// unique values: `.workload(3, ["put", "get"])`. A name that is given twice is twice as frequent.
+    /// Prefer appends to puts, because an append hides no earlier write.
     pub fn workload<'a>(
         mut self,
         clients: u32,
@@ -191,6 +192,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Sets how long a crash, pause, partition or disk fault lasts. Short outages are more frequent than long ones.
+    /// So let the range end at three times the longest timeout of your code. Three outages in ten then outlast that timeout.
     ///
     /// Without this method, the outages follow the nodes' timeouts. The range also bounds how long a client is away after it has
     /// lost a response.
@@ -204,6 +206,9 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Sets the real time after which the test fails if a handler or a property has not returned. The default is ten
     /// seconds, and zero is no limit. `ORRERY_HANG=60` overrides it, in seconds.
+    ///
+    /// Time in which the whole process stands still does not count, and on Linux a test under a debugger has no limit. Rust cannot
+    /// stop a thread, so the call continues until the other tests of its file have ended.
     pub const fn hangs_after(mut self, limit: Duration) -> Self {
         self.hang_limit = limit;
         self
@@ -319,7 +324,7 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Adds a plan, generated for each run, to the random faults. See [`strategies::plans`] and
     /// [`strategies::requests`]. In a test without [`clients`](Self::clients), those that the plan names invoke only its requests.
-    /// A run passes even if none of its faults has an effect.
+    /// A run passes even if none of its faults has an effect. The test's `down_at_most` does not limit the plan.
     pub fn plan<S>(mut self, plans: S) -> Self
     where
         S: Strategy<Value = Vec<strategies::PlanItem>> + Send + Sync + 'static,

@@ -70,6 +70,20 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 ///
 /// All nodes share the test's process, and each has one thread. This needs `--cfg tokio_unstable`. On Linux with glibc, prefer
 /// `sweep_processes`, which runs more programs and finds more bugs.
+///
+/// Only with that flag can the seed decide the branches of tokio's `select!`. Put it into `.cargo/config.toml`:
+///
+/// ```toml
+/// [build]
+/// rustflags = ["--cfg", "tokio_unstable"]
+/// ```
+///
+/// SQLite has one random generator for the whole process. So put the tests that use SQLite outside of nodes into another file of
+/// `tests`, and add `const RESET: Option<fn()> = Some(orrery_tokio::reset_sqlite);` to the `App`.
+///
+/// Without Linux and glibc, you need tokio 1.55 or later, and must take sockets and files from [`net`] and [`fs`] in place of tokio's.
+/// Make this crate an optional dependency, and choose the import by a feature of your package. The features `axum` and `tonic` let
+/// those servers take this crate's listener.
 #[track_caller]
 pub fn sweep<A: App>(config: A::Config) -> PropertyTest<Hosted<A>> {
     let test = orrery::sweep(config).adapter(Adapter::new(HANG, LEAK));

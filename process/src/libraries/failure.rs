@@ -10,7 +10,7 @@ use crate::node::ProcessNode;
 use crate::traces;
 use crate::wire::{Line, ORRERY, SETUP};
 
-pub(crate) const SOURCE: &str = "docs/test/node-libraries.md";
+pub(crate) const SOURCE: &str = "docs/test/processes.md";
 /// The names of the failures. The monitor Node Protocol finds all of them.
 const DO_NOT_FAIL: &str = "Handlers Do Not Fail";
 const RETURN: &str = "Handlers Return";

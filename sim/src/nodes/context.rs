@@ -192,6 +192,28 @@ pub(crate) struct SharedState {
 crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines);
 
 /// The only way for a node to interact with the world.
+///
+/// | to | call |
+/// |---|---|
+/// | know the nodes | [`id`](Self::id), [`node_count`](Self::node_count), [`others`](Self::others), [`neighbours`](Self::neighbours) |
+/// | find a group | [`group`](Self::group), [`node`](Self::node) |
+/// | send, also to this node itself | [`send`](Self::send) |
+/// | send to all other nodes | [`broadcast`](Self::broadcast) |
+/// | set a timer, which a restart clears | [`set_timer`](Self::set_timer), [`cancel_timer`](Self::cancel_timer) |
+/// | set a random timeout, of which an exploration need not try each duration | [`set_timer_between`](Self::set_timer_between) |
+/// | draw a number, of which an exploration tries each value | [`below`](Self::below) |
+/// | draw a duration | [`draw`](Self::draw) |
+/// | read the node's own clocks | [`now`](Self::now), [`wall_clock`](Self::wall_clock), [`wall_interval`](Self::wall_interval) |
+/// | write to the journal | [`append`](Self::append), [`truncate`](Self::truncate), [`checkpoint`](Self::checkpoint) |
+/// | make writes durable | [`sync`](Self::sync), [`sync_in_background`](Self::sync_in_background) |
+/// | respond that an operation took effect | [`complete`](Self::complete) |
+/// | respond that it never will, which is wrong if an earlier attempt still can | [`fail`](Self::fail) |
+/// | respond that its outcome is unknown, which is always correct | [`give_up`](Self::give_up) |
+/// | send the client to another node | [`redirect`](Self::redirect), [`hand_over`](Self::hand_over) |
+/// | recognize a retry | [`is_first_attempt`](Self::is_first_attempt) |
+/// | report a milestone | [`note`](Self::note), [`probe`](Self::probe) |
+/// | stop as in a crash | [`stop`](Self::stop) |
+/// | take a wrong or a rare path on request | [`bug`](Self::bug), [`buggify`](Self::buggify) |
 #[derive(Debug)]
 pub struct Context<'a, P: Protocol> {
     pub(crate) id: NodeId,

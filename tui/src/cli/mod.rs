@@ -224,6 +224,9 @@ impl Cli {
     }
 
     /// Adds a protocol, made by [`orrery_harness::registered`].
+    ///
+    /// Its `Registration` needs only `Node`, `Parameters`, `NAME` and `set_up`. The parameters derive `JsonSchema`, so add
+    /// `schemars = "1"` to your dependencies.
     #[must_use]
     pub fn with(mut self, subject: Subject) -> Self {
         self.added.push(subject.name());
@@ -234,6 +237,18 @@ impl Cli {
 
     /// Adds a property test, as a protocol and as a scenario with this name. So `run NAME`, `tui NAME`, `hunt NAME` and all other
     /// commands work on it, scenario files can name it, and the failures that it has saved open.
+    ///
+    /// Call it once for each configuration. If several tests have the same type of node, a saved failure belongs to the one that has
+    /// the name of its test function. `--set protocol=NAME` chooses another.
+    ///
+    /// A scenario file with `protocol = "NAME"` takes these parts from the test:
+    ///
+    /// - The configuration and the fault model always apply. The file's only `parameters` are the sizes of groups.
+    /// - The safety properties apply, unless the file's `check` has `always`, `history` or a key such as `durable` in their place.
+    /// - The goals of `.after_heal` apply if the file has a `swarm` and no `goals`. A goal without `when` names one of them.
+    /// - The operations apply if the file asks for them, as with `clients = { count = 2, mix = "test" }`.
+    /// - `.links`, `.disks`, `.clocks`, `.swarm`, `.plan`, `.outages`, `.aimed` and `.connections` apply if the file has a `swarm`.
+    ///   They then override the file.
     #[must_use]
     pub fn with_test<N: Testable>(mut self, name: &'static str, test: PropertyTest<N>) -> Self {
         let (subject, case) = test.offered_as(name);

@@ -2,7 +2,7 @@
 //!
 //! A [`Search`] is a short sweep and then a row of campaigns, each in a world of its own. Its [`Survey`] chooses the first worlds.
 //! A campaign gives each [`Method`] a fixed share of its events.
-//! `docs/test/hunting.md` says what each is good for, and the modules of `adversary` how it works.
+//! The modules of `adversary` say how each method works.
 
 mod budget;
 pub(crate) mod coverage;

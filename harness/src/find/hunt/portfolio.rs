@@ -13,6 +13,18 @@ use crate::run::runner::adaptation;
 use crate::run::spec::case::{Case, CaseError};
 
 /// A way of searching for a failing run.
+///
+/// | method | the bugs that it is good for |
+/// |---|---|
+/// | `episodes` | late messages, crashes, and stalls after the faults |
+/// | `phases` | lost writes, stale reads, and the order of writes to a disk |
+/// | `races` | responses to earlier requests, reused ids, and locks that a crash loses |
+/// | `rounds` | quorums, ballots, and stale responses |
+/// | `runs` | clocks, failing disks, and long histories |
+/// | `exhaustive` | short races |
+///
+/// Only `episodes` has all oracles. `exhaustive` does not work with programs, nodes without `Clone`, or connections. A method that
+/// cannot work leaves its share of the events to the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]

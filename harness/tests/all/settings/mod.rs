@@ -74,17 +74,16 @@ fn methods(folder: &Path, names: &mut BTreeSet<String>) {
 }
 
 #[test]
-fn each_method_has_its_row_here_and_in_the_manual() {
+fn each_method_has_its_row_here_and_in_the_documentation() {
     let harness = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut names = BTreeSet::new();
     methods(&harness.join("src"), &mut names);
     let known = ROWS.iter().map(|row| row.method).chain(NO_SETTINGS).chain(ELSEWHERE);
     assert_eq!(names, known.chain(OF_ADAPTERS).chain(WITH_REASON).map(String::from).collect());
 
-    let manual =
-        std::fs::read_to_string(harness.join("../docs/reference/property-tests.md")).unwrap();
-    let section =
-        manual.split("\n## ").find(|it| it.starts_with("Settings in each search")).unwrap();
+    let source = std::fs::read_to_string(harness.join("src/property/mod.rs")).unwrap();
+    let (_, rest) = source.split_once("/// # Settings in each search").unwrap();
+    let (section, _) = rest.split_once("pub struct PropertyTest").unwrap();
     for row in ROWS {
         assert!(section.contains(&format!("`.{}`", row.method)), "{}", row.method);
     }

@@ -13,9 +13,15 @@ pub(in crate::cli) struct Bugs {
     #[arg(value_name = "ID|NAME")]
     pub ids: Vec<String>,
     /// Print one JSON array
+    ///
+    /// The array has an object for each bug. If you name bugs, each also has `name`, `command` and `places`. A place has `file`,
+    /// `line` and `code`, whose lines have `number`, `text` and `is_bug`.
     #[arg(long)]
     pub json: bool,
     /// Replay the committed token of each bug, and fail if a bug is not caught
+    ///
+    /// With --json, it prints one object with `as_expected` and `bugs`. Each bug has `id` and `caught`, and then either `by` and
+    /// `token`, or a `reason`.
     #[arg(long, hide = true)]
     pub verify: bool,
     /// Shrink the run of each bug's committed token, and print its size before and after (Markdown)
@@ -25,6 +31,9 @@ pub(in crate::cli) struct Bugs {
     ///
     /// Every search is saved in FILE.searches.jsonl. The same command resumes where it was interrupted, and repeats only
     /// searches whose runs have changed.
+    ///
+    /// With --json, it prints one object with `as_expected` and `missed`, which lists the bugs that are harder to find than their
+    /// stated difficulty.
     #[arg(long, hide = true, value_name = "FILE")]
     pub table: Option<PathBuf>,
     /// With --table: write the tokens of the runs that were found to a file

@@ -110,6 +110,11 @@ pub(in crate::cli) struct Answers {
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     pub jobs: usize,
     /// Print one JSON object
+    ///
+    /// The object has `as_expected` and `tables`. Each table has `family`, `title`, `source`, `scenario`, `agrees` and `rows`,
+    /// and each row has `set`, `runs` and `cells`. A cell has `statistic`, the numbers that a sweep has `measured`, the expected
+    /// `answer`, and whether the measurement `agrees` with it. These last two are null if the table has no answer there. If the
+    /// paper prints another value, `paper` has that value.
     #[arg(long)]
     pub json: bool,
 }
