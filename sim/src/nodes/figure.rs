@@ -3,6 +3,11 @@
 //! A node describes only itself, in [`Node::sketch`](crate::Node::sketch). The sketches of all nodes make the figure that
 //! the debugger, stories and exports show. Neither labels nor sketches affect a run or its digest.
 //!
+//! A node has a figure without any code. Its plain fields become columns, except for `id`, `role`, `config` and `parameters`. Its
+//! first two sequences become strips, and its messages are shown whole. To choose what is shown, implement `Node::sketch` as in the
+//! example below, and [`Node::label`](crate::Node::label). A sentence about what no single node knows, such as that a value is
+//! chosen, comes from [`Monitor::remark`](crate::Monitor::remark).
+//!
 //! ```
 //! use orrery_sim::figure::{Sketch, Slot, Stage, Tone};
 //!

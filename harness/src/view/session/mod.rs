@@ -35,6 +35,17 @@ use crate::view::session::scan::Scanner;
 use crate::view::story_view::WalkthroughBuilder;
 
 /// A run that can be walked through forwards and backwards.
+///
+/// A session lets your own code move through a run and change it, as the debugger does:
+///
+/// 1. `Subject::open` makes the whole run of a case. `Subject::begin` makes no event yet.
+/// 2. After `run.seek(700)`, `run.view()` is the state after event 700, and `run.row(700)` describes that event.
+/// 3. `run.fork(&action)` gives a second session, in which the action happens at the cursor. Its `complete()` makes the rest of
+///    that run, and its `advance(10_000)` makes only a part.
+/// 4. `report()` has the verdict. `case()` has the data that reproduces the run, and `PlanFile::write` saves its changes.
+///
+/// To go back, a session starts from an earlier copy of the nodes. So if the state of your node grows, as a log does, keep it in a
+/// [`Sequence`], whose copies share their memory.
 pub trait Session {
     /// What the session shows.
     fn header(&self) -> &Header;

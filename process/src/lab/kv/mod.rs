@@ -1,4 +1,4 @@
-//! The key/value labs. See docs/learn/mit-kv-labs.md.
+//! The key/value labs. See docs/learn/mit-raft-lab.md.
 //!
 //! Operations are requests of the plan to the node of the clients, which answers at once. Its notes tell when a call into the
 //! solution begins and returns, and `calls` makes the history from them. So the plan can also ask for delays and
