@@ -105,7 +105,19 @@ fn action(word: &str, written: &str) -> Action<Json> {
     case.plan.items.into_iter().next_back().expect("three items").action
 }
 
-/// The ways to write each action, apart from `cut` and `clog`, whose shapes the manual lists.
+/// The shapes of `cut` and `clog`.
+const SHAPES: &[&str] = &[
+    r#""halves""#,
+    r#""minority""#,
+    r#""ring""#,
+    r#"{ isolate = "leader" }"#,
+    r#"{ groups = [["n1", "n2"], ["n3"]] }"#,
+    r#"{ between = [["n1"], ["n2"]] }"#,
+    r#"{ bridge = "n3" }"#,
+    r#"{ from = "n1", to = ["n2"] }"#,
+];
+
+/// The ways to write each other action.
 const ACTIONS: &[(&str, &str)] = &[
     ("crash", r#""n1""#),
     ("crash", r#""leader""#),
@@ -160,10 +172,8 @@ const ACTIONS: &[(&str, &str)] = &[
 #[test]
 fn every_form_of_an_action_makes_such_an_item() {
     let mut forms = ACTIONS.to_vec();
-    for row in table(FAULTS, "cut", "what is closed") {
-        for shape in code(row[0]) {
-            forms.extend([("cut", shape), ("clog", shape)]);
-        }
+    for &shape in SHAPES {
+        forms.extend([("cut", shape), ("clog", shape)]);
     }
     for (word, form) in &forms {
         let action = action(word, form);
@@ -216,15 +226,23 @@ fn the_example_of_damage_ends_as_the_page_says() {
 }
 
 #[test]
-fn every_row_of_laws_is_a_law_of_that_name() {
-    for row in table(SCENARIOS, "distribution", "written") {
-        for form in code(row[1]) {
-            let case = case_of(&format!("{}link = {{ latency = {form} }}\n", head()));
-            let case = case.unwrap_or_else(|errors| panic!("{form}\n{}", errors.plain()));
-            let law = format!("{:?}", case.links.default.latency).to_lowercase();
-            let name = code(row[0])[0].replace('-', "");
-            assert!(law.starts_with(&name), "{form} is {law}");
-        }
+fn every_form_of_a_distribution_is_a_law_of_that_name() {
+    for (name, form) in [
+        ("constant", r#""5ms""#),
+        ("constant", r#"{ constant = "5ms" }"#),
+        ("uniform", r#""1ms..10ms""#),
+        ("uniform", r#"{ uniform = "1ms..10ms" }"#),
+        ("exponential", r#"{ exponential = "5ms" }"#),
+        ("normal", r#"{ normal = { mean = "10ms", sd = "2ms" } }"#),
+        ("lognormal", r#"{ log-normal = { median = "10ms", sigma = 0.5 } }"#),
+        ("pareto", r#"{ pareto = { scale = "1ms", shape = 1.5 } }"#),
+        ("empirical", r#"{ empirical = ["1ms", "2ms", "9ms"] }"#),
+        ("shifted", r#"{ shifted = { by = "5ms", law = { exponential = "1ms" } } }"#),
+    ] {
+        let case = case_of(&format!("{}link = {{ latency = {form} }}\n", head()));
+        let case = case.unwrap_or_else(|errors| panic!("{form}\n{}", errors.plain()));
+        let law = format!("{:?}", case.links.default.latency).to_lowercase();
+        assert!(law.starts_with(name), "{form} is {law}");
     }
 }
 

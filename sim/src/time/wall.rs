@@ -1,4 +1,7 @@
 //! Readings of wall clocks, and the intervals that contain true time.
+//!
+//! Half of an interval's width is the error of a correction, plus the largest drift since the last one. With the drift bound *b*, and the
+//! time *L* since that correction by the node's clock, this drift is *bL* / (1 − *b*), rounded up. Spanner assumes 200 ppm for *b*.
 
 use std::fmt;
 use std::ops::Add;

@@ -3,7 +3,8 @@
 //!
 //! Each line is a JSON object, and the lines are compressed by zstd, so `zstdcat FILE | jq` reads them. Some lines
 //! contain the complete world and begin a new zstd frame. A reader that seeks starts at such a line.
-//! `docs/reference/recordings.md` has every key.
+//!
+#![doc = include_str!("format.md")]
 
 mod change;
 mod compare;

@@ -1,5 +1,8 @@
 //! Byzantine nodes. Their messages pass through this code, which may change them. A node never sends messages in
 //! another node's name, and its state and journal stay as its protocol defines.
+//!
+//! This is a part of the fault model of Lamport, Shostak and Pease ("The Byzantine Generals Problem", 1982). Lies do not change the random
+//! numbers of other messages: a withheld message keeps its number, and a repeated one has a number of its own.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,16 @@
 //! Disk faults, and what crashes and starts do to a disk.
+//!
+//! | fault | how real disks do it |
+//! |---|---|
+//! | torn write | A record is longer than what a disk writes atomically. |
+//! | reordered writes | Caches and schedulers reorder writes (Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014). |
+//! | `corrupt`, `misdirect` | Bits rot, and firmware writes to the wrong address (Bairavasundaram et al., "An Analysis of Data Corruption in the Storage Stack", FAST 2008). |
+//! | `stall` | A device retries again and again (Gunawi et al., "Fail-Slow at Scale", FAST 2018). |
+//! | `full`, `error` | A sync returns `ENOSPC` or `EIO` (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). |
+//! | `lie` | A volatile cache ignores flushes (Zheng et al., "Understanding the Robustness of SSDs under Power Fault", FAST 2013). |
+//!
+//! Truncations and checkpoints stand for changes that a file system makes atomically and in order, such as a rename.
+//! A real log can take a corrupt record at its end for a torn one (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
 
 use std::mem::replace;
 

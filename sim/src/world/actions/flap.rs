@@ -1,4 +1,7 @@
 //! Partitions that are made and healed repeatedly.
+//!
+//! No partition and no pause is shorter than the start of its range. A partition that is too short to lose a message tests nothing, and
+//! neither does a pause that is too short to let one through.
 
 use crate::faults::ledger::Family;
 use crate::faults::plan::Flapping;

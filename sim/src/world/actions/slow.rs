@@ -1,5 +1,7 @@
 //! Slow nodes. Each is a server with a queue. Events wait in the node's inbox. The first one is in service, and its
 //! handler runs at the end of its service time, with all effects.
+//!
+//! With Poisson arrivals and exponential service times, this is an M/M/1 queue. It models gray failures (Huang et al., "Gray Failure", 2017).
 
 use crate::faults::ledger::Family;
 use crate::nodes::node::{Node, Protocol};
