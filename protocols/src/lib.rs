@@ -38,6 +38,32 @@
 //!
 //! The protocols' common helpers are in [`shared`]. Only the paths that the manual shows are stable, such as [`clocks`].
 
+// How to write a protocol; CONTRIBUTING.md has the whole checklist.
+//
+// 1. Copy `ping.rs`. (`orrery new protocol NAME` writes a crate of its own, for protocols outside of this repository.)
+// 2. Write the file in the order in which a reader with the paper needs it: the source and what is left out, the constants with
+//    their reasons, the journal's record, the state in the paper's words, the messages in the order of a run without faults, the
+//    timers, `impl Node` as dispatch only, and then one function for each rule under the paper's name. Cite the section at the rule.
+//    `protocol!` names the types. Nodes get the `Parameters` themselves, unless they need values that are derived from them.
+//    Keep modules and functions private unless another crate names them, so that the compiler finds dead code.
+//    Differences from the paper belong in the module's documentation, and long tables in a `details.md` that it includes.
+//    For consensus and replication, that file names a golden script for each rule: a fixed schedule of at most 60 lines with its
+//    expected result. A test checks that they exist.
+// 3. The `Registration` has the name, parameters, vocabulary, monitors, bugs, probes and statistics.
+//    - Give it labels and a `Sketch` with a curve. `shared/figure.rs` has helpers for labels, and `shared/kit` for invariants and statistics.
+//    - Declare statistics with `count`, `time` or `decimal`, and return their values by name from `measure`.
+//    - Write an invariant as a function for `Invariant::always` if each of its facts is about one node.
+//      A monitor that can skip its check implements `why_not_checked`.
+//    - If each node keeps lists of all others, state a `node_limit`.
+//    - A parameter that you add after a release is an `Option` with `skip_serializing_if`, so that the headers of recordings stay.
+//    - Reports count the clients' requests, unless the protocol declares units.
+// 4. Write the right rule first, and a planted bug as one statement after it: `bug!(ctx, LONGER_LOG_WINS, log_ok = ..);`. Deleting that
+//    statement must leave correct code. A bug that skips or replaces an effect stands directly before it.
+//    Declare the bug with `bugs!`, in that file or in the module `bugs`, and name it there: `use R7 as LONGER_LOG_WINS;`. Functions that
+//    only bugs call belong in `variants.rs`. The bug's name and id must be unique among all protocols, and `orrery bugs` lists those in use.
+//    Name its scenario in `found_by`, and try it with `orrery run SCENARIO --bug ID`. If clients cannot see the violation of an invariant,
+//    list that invariant in `Monitor::inner_rules`, and add a run that shows the bug's harm to `tui/src/cli/bugs/harms/runs.rs`.
+
 #![forbid(unsafe_code)]
 
 pub mod abd;

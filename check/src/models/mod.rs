@@ -1,5 +1,12 @@
 //! Ready-made models.
 
+// A new model needs a file in this folder, the names of its operations in `linearizability/words.rs`, an entry in
+// `linearizability/subjects.rs`, and a line in `docs/test/checking.md`.
+//
+// The tests compare each checker with its definition on a few hundred small random histories. Before you change a checker, compare
+// 10,000 for each model: `ORRERY_CASES=10000 cargo test --release -p orrery-check --features thorough --test check`.
+// The readers of files must not keep what they have read, so `.ci/release large-files` gives them 200 MB of each kind.
+
 pub mod bag;
 pub mod container;
 pub mod counter;

@@ -1,4 +1,11 @@
 //! The assignments that come with Orrery.
+//!
+//! After a change in `course/assignments`, run `.ci/assignments PROGRAM NAME` with a release build. Only the nightly job does so for all.
+//! It tries the reference, the skeleton and every wrong solution, also those in `solutions/second`, which have another design.
+//! It also tries the stages in `stages.py`, which solve only the first requirements, and must earn all their points.
+//! `orrery new assignment NAME --mutants` lists the mutants that keep all points.
+//!
+//! A change that can alter marks needs a step under "Upgrading" in the changelog.
 
 use std::fs;
 use std::sync::LazyLock;

@@ -1,4 +1,19 @@
 //! The built-in scenarios, and those that users have written.
+//!
+//! To add a built-in scenario, begin with the file that `orrery new scenario NAME` writes:
+//!
+//! 1. Move it to `catalogue/FAMILY/NAME.toml`. The build lists that folder, and a test compares each scenario's verdict with its `expect`.
+//!    `orrery sweep NAME --seeds 0..100` must pass too, unless the file says `one_seed = true`.
+//! 2. Say in `about` what to watch for, and narrate the important moments with `notes`. If `about` mentions `--set`, offer that in `settings`.
+//!    A note that is true only for some values names them in `with`. `tests/all/offered.txt` keeps the narration of each value, and a test
+//!    requires that the figure differs when a setting is `false` or `none`.
+//! 3. Give a new family its topic in `topics/table.rs`. That file also has the usual names, and the scenarios under "more".
+//! 4. Update the golden digests and the generated tables, as CONTRIBUTING.md says.
+//!
+//! The catalogue has the order of the lines in `golden-digests.txt`. A new scenario follows the last of its family, and a new family comes last.
+//! For another place, move its line there. Updates keep the order.
+//!
+//! A schedule that sweeps do not draw belongs in `tests/all/rare`, as a script. Write one for each bug that you find by reading.
 
 use std::borrow::Cow;
 use std::path::Path;

@@ -1,4 +1,14 @@
 //! Tests in one program: each program links everything.
+//!
+//! These modules cover every protocol, also a new one. They try a sample, and everything with `ORRERY_ALL=1 cargo thorough`.
+//!
+//! | module | what it requires |
+//! |---|---|
+//! | `registry` | Handlers are pure, a seed or a copy gives the same run, and unknown parameters are refused. `parameters.toml` and `sweeps.toml` there have further refused values and sweeps; a protocol needs no row. |
+//! | `invariants` | Some scenario checks each invariant, and some run makes it fail. It tries the protocol's introductory scenario and the tokens of its planted bugs; other runs need a line in `witnesses.txt` there. |
+//! | `shrunk` | A shrunk failure of a planted bug does not fail without that bug. |
+//! | `agreement` | `run`, `sweep`, `hunt` and `explore` do not contradict each other. |
+//! | `crashes` | The crash of any one node gives no runaway, and no note about another node or fault. |
 
 #![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 

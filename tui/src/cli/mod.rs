@@ -1,4 +1,6 @@
 //! The command line, with a module for each command.
+//!
+//! A new command needs a module here and its call in this file, its options in `args`, and its group in `help.rs`.
 
 mod answers;
 mod args;

@@ -2,6 +2,8 @@
 //!
 //! Everything is created from a [`Session`], so live runs, forks and recordings can be exported in the same way. The
 //! documentation of each format says what it leaves out. Everything else is either written completely or refused.
+//!
+//! A new export needs a file in this folder, and its `Format` in this file.
 
 #[cfg(feature = "cli")]
 pub(crate) mod animation;

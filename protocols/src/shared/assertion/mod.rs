@@ -1,4 +1,12 @@
 //! Assertions: invariants of one node's state, which fail at the first wrong step and before a client is harmed.
+//!
+//! A server that forgets to write its vote harms nobody until it crashes and votes again. An assertion fails at the missing write.
+//! A run with a planted bug, or with a fault beyond the fault model, skips the assertions unless the scenario names one. A run that skips
+//! all its other properties is unknown, even if the assertions hold.
+//!
+//! To add one, write the requirement, its condition, and the fact to print, as in `raft/invariants/assertions.rs`. This module makes the
+//! monitors, and `Monitor::is_assertion` marks them. State what must be true, and not what the handler does. Then hunt the correct
+//! protocol, and a mistake that you invent afterwards.
 
 pub(crate) mod requirements;
 

@@ -6,6 +6,17 @@
 //!
 //! The rules read payloads and outcomes, which a world records only while it [traces](World::set_tracing). So only
 //! runs with `check.conformance = true` check them. They assume that no node is Byzantine.
+//!
+//! The rules change no run and no digest. They see no messages between two roles of one node, and judge no timeout of a node whose clock drifts.
+//!
+//! To add a rule:
+//!
+//! 1. Write a function from a `Turn` to a `Check`, with `require` and `implies`. A failure prints the text of the requirement.
+//! 2. Add it to the `RULES` in the protocol's module `conformance`, with a name and a source. Keep what it must know of earlier turns in `Memory`.
+//! 3. Sweep the protocol's scenarios with many seeds, as `ORRERY_CASES=100 cargo thorough --test all other_seeds` does for all protocols.
+//!    Then see what the rule detects: `cargo mutate raft --only election.rs --list`.
+//!
+//! Another protocol gets rules by implementing `Conforming` for its node, and by returning `checker` from `Registration::conformance`.
 
 mod common;
 mod life;

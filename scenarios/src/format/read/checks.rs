@@ -50,7 +50,7 @@ pub(super) fn checks(
         if let Some(subject) =
             subject.filter(|subject| subject.definition().conformance().is_none())
         {
-            let help = "leave this out; CONTRIBUTING.md lists the protocols that have rules";
+            let help = "leave this out; docs/test/agreement.md lists the protocols that have rules";
             let problem = tree.problem(format!("`{}` has no conformance rules", subject.name()));
             problems.push(problem.help(help));
         }
