@@ -275,25 +275,17 @@ fn property_tests_keep_their_golden_digests() {
         writeln!(lines, "{name} {}", Digest::of(&digests).unwrap()).unwrap();
     }
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/golden-digests.txt");
+    let text = std::fs::read_to_string(path).unwrap();
+    let (header, mut committed): (String, String) =
+        text.split_inclusive('\n').partition(|line| line.starts_with('#'));
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(path, &lines).unwrap();
+        std::fs::write(path, format!("{header}{lines}")).unwrap();
+        committed.clone_from(&lines);
     }
     let how =
         "only a corrected result may change them: UPDATE_GOLDEN=1 cargo test --workspace golden";
-    assert_eq!(
-        lines,
-        std::fs::read_to_string(path).unwrap(),
-        "pinned seeds have other runs; {how}"
-    );
-    let entry = format!(
-        "Golden digests of property tests `{:.8}`",
-        Digest::of(&lines).unwrap().to_string()
-    );
-    let changelog =
-        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../CHANGELOG.md"));
-    assert!(
-        changelog.unwrap().contains(&entry),
-        "add to CHANGELOG.md: {entry}: the reason, and the affected tests"
-    );
+    assert_eq!(lines, committed, "pinned seeds have other runs; {how}");
+    let entry = format!("# Last change `{:.8}`: ", Digest::of(&lines).unwrap().to_string());
+    assert!(header.starts_with(&entry), "begin {path} with \"{entry}\" and the reason");
 }

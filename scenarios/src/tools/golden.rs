@@ -17,7 +17,8 @@ pub struct Golden {
 impl Golden {
     /// All of them, in the order of the catalogue.
     pub fn all() -> impl Iterator<Item = Self> {
-        include_str!("../../golden-digests.txt").lines().filter_map(|line| {
+        let lines = include_str!("../../golden-digests.txt").lines();
+        lines.filter(|line| !line.starts_with('#')).filter_map(|line| {
             // The name of a part may contain spaces.
             let (end, _) = line.rmatch_indices(' ').nth(4)?;
             Some(Self { name: &line[..end], result: &line[end + 1..] })

@@ -1,4 +1,4 @@
-//! The committed digests of every scenario's default run. They change only on purpose, with an entry in the changelog.
+//! The committed digests of every scenario's default run. They change only on purpose, with a reason in the file's header.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -11,10 +11,16 @@ use crate::conformance::run_as_expected;
 
 /// How to accept a change of the file.
 const HOW: &str = "if that is on purpose: UPDATE_GOLDEN=1 cargo thorough golden, \
-    and say why under `Golden digests` in CHANGELOG.md";
+    and say why in the header of golden-digests.txt";
 
 fn file() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("golden-digests.txt")
+}
+
+/// The comments at the top of the file, and its other lines.
+fn committed() -> (String, String) {
+    let text = std::fs::read_to_string(file()).expect("the file can be read");
+    text.split_inclusive('\n').partition(|line| line.starts_with('#'))
 }
 
 /// One line per scenario, or per part of one that compares: name, seed, digest, events, verdict, and the
@@ -76,7 +82,7 @@ fn every_golden_line_names_a_scenario_or_its_part() {
         let is_known = golden.part().map_or(parts.is_empty(), |part| parts.contains(&part.value));
         assert!(is_known, "{}", golden.name);
     }
-    assert_eq!(Golden::all().count(), include_str!("../../golden-digests.txt").lines().count());
+    assert_eq!(Golden::all().count(), committed().1.lines().count());
 }
 
 /// The quick part of the next test. It never writes the file.
@@ -104,7 +110,8 @@ fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn every_scenario_comes_to_its_golden_digest() {
     let current = current();
-    let changed = changed_runs(&current, &std::fs::read_to_string(file()).unwrap_or_default());
+    let (header, before) = committed();
+    let changed = changed_runs(&current, &before);
     assert!(
         changed.is_empty() || tokens_name_this_release(),
         "older tokens would give another run without a note. If the change is on purpose, add this release to \
@@ -112,9 +119,9 @@ fn every_scenario_comes_to_its_golden_digest() {
     );
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
-        std::fs::write(file(), &current).expect("the file can be written");
+        std::fs::write(file(), header + &current).expect("the file can be written");
     }
-    let committed = std::fs::read_to_string(file()).unwrap_or_default();
+    let (_, committed) = committed();
     for (now, then) in current.lines().zip(committed.lines()) {
         assert_eq!(now, then, "the run of a scenario changed; {HOW}");
     }
@@ -122,14 +129,9 @@ fn every_scenario_comes_to_its_golden_digest() {
 }
 
 #[test]
-fn the_changelog_speaks_of_the_golden_digests_as_they_are() {
-    let committed = std::fs::read_to_string(file()).unwrap_or_default();
-    let print = Digest::of(&committed).expect("a text has a digest").to_string();
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../CHANGELOG.md");
-    let changelog = std::fs::read_to_string(path).unwrap_or_default();
-    let entry = format!("Golden digests `{}`", &print[..8]);
-    assert!(
-        changelog.contains(&entry),
-        "golden-digests.txt changed: write `- {entry}: ` and the reason under the top heading of CHANGELOG.md"
-    );
+fn the_header_of_the_golden_digests_gives_the_reason_for_their_last_change() {
+    let (header, digests) = committed();
+    let fingerprint = Digest::of(&digests).expect("a text has a digest").to_string();
+    let entry = format!("# Last change `{fingerprint:.8}`: ");
+    assert!(header.starts_with(&entry), "begin golden-digests.txt with \"{entry}\" and the reason");
 }

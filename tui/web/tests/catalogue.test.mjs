@@ -21,7 +21,7 @@ async function asking(t) {
 
 test("every scenario has its golden digest in the debugger", async (t) => {
   const page = await asking(t);
-  const lines = readFileSync(join(root, "scenarios/golden-digests.txt"), "utf8").trim().split("\n");
+  const lines = readFileSync(join(root, "scenarios/golden-digests.txt"), "utf8").match(/^[^#\n].*$/gm);
   for (const line of lines) {
     const [, run, part, expected] = /^([^+ ]+)(?:\+(.+))? \d+ ([0-9a-f]{32} \d+ \w+) \w+$/.exec(line);
     const link = { do: "run", run, set: part ? [`compare=${part}`] : [], bug: [], at: "end" };
