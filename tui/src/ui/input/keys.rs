@@ -122,7 +122,7 @@ pub struct Binding {
     pub hint: Hint,
     /// Its heading in the help.
     pub group: Group,
-    /// What the keys do, as an imperative. The list of all commands and the manual show it.
+    /// What the keys do, as an imperative. The manual shows it, and `:` finds the command by any of its words.
     pub help: &'static str,
 }
 
@@ -311,13 +311,19 @@ pub static KEYS: &[Binding] = &[
     bind(FIND, &[Char('/')], A::AskSearch, Silent, "search the events for a text"),
     bind(FIND, &[Char('n')], A::NextHit, Silent, "go to the next match of the search"),
     bind(FIND, &[Char('N')], A::PreviousHit, Silent, "go to the previous match of the search"),
-    bind(FIND, &[Char('b')], A::Why, Silent, "show the chain of events that led to this one"),
+    bind(
+        FIND,
+        &[Char('b')],
+        A::Why,
+        Silent,
+        "show the chain of events that led to this one (because)",
+    ),
     bind(
         FIND,
         &[Char('s')],
         A::AskStop,
         Silent,
-        "add a breakpoint, such as `crash leader then note Elected`",
+        "stop at a new breakpoint, such as `crash leader then note Elected`",
     ),
     bind(FIND, &[Char('c')], A::NextStop, Silent, "continue to the next breakpoint"),
     bind(FIND, &[Char('C')], A::PreviousStop, Silent, "go back to the previous breakpoint"),
@@ -358,7 +364,7 @@ pub static KEYS: &[Binding] = &[
         &[Char('i')],
         A::Intervene,
         Silent,
-        "add any fault or request here, such as a crash, a partition or a delay",
+        "add a fault or request here: crash, partition, drop, delay, fire, reseed and more",
     ),
     bind(
         CHANGE,
@@ -435,7 +441,13 @@ pub static KEYS: &[Binding] = &[
         "export the run, for example as a picture, a page or a trace",
     ),
     bind(PROGRAM, &[Char('?')], A::Help, Silent, "show or hide the help"),
-    bind(PROGRAM, &[Char('y')], A::Copy, Silent, "share this moment: copy a command that opens it"),
+    bind(
+        PROGRAM,
+        &[Char('y')],
+        A::Copy,
+        Silent,
+        "share this moment: copy a command that serves as a link to it",
+    ),
     bind(PROGRAM, &[Char('t')], A::Theme, Silent, "switch to the next set of colours"),
     bind(
         PROGRAM,
