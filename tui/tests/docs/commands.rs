@@ -107,7 +107,8 @@ fn row(option: &Arg) -> [String; 3] {
 
     let help = option.get_long_help().or(option.get_help()).expect(&names[0]).to_string();
     let (help, described_default) = split_default(&help);
-    let mut meaning = vec![sentence(&help.replace(" (repeatable)", ""))];
+    let paragraphs = help.replace(" (repeatable)", "");
+    let mut meaning: Vec<String> = paragraphs.split("\n\n").map(sentence).collect();
     if help.contains(" (repeatable)") {
         meaning.push(String::from("You can repeat this option."));
     }

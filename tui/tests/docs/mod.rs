@@ -4,7 +4,7 @@
 //! If an image follows the comment, its file is the output.
 //! Below `<!-- rule FILE FUNCTION.. -->` are functions of `protocols/src`, without their planted bugs.
 //! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks, the pictures and their links to the lab.
-//! The modules generate the tables of the reference.
+//! Between `<!-- generated KIND -->` and `<!-- end -->` is a table that one of the modules makes; [`generated`] describes these.
 
 mod commands;
 mod course_keys;
@@ -363,14 +363,18 @@ fn has_section(page: &Path, section: &str) -> bool {
 #[test]
 fn every_link_leads_somewhere() {
     let others = ["ARCHITECTURE.md", "CONTRIBUTING.md"].map(|name| root().join(name));
+    let mut problems = Vec::new();
     for page in pages().into_iter().chain(others) {
         // The test of the pictures may still be writing a new one.
         let made: Vec<PathBuf> = pictures(&page).into_iter().map(|(_, file)| file).collect();
         for (file, section) in links(&page).into_iter().filter(|(file, _)| !made.contains(file)) {
             let exists = file.exists() && (section.is_empty() || has_section(&file, &section));
-            assert!(exists, "{} links to {}#{section}", page.display(), file.display());
+            if !exists {
+                problems.push(format!("{} links to {}#{section}", page.display(), file.display()));
+            }
         }
     }
+    assert!(problems.is_empty(), "{problems:#?}");
 }
 
 /// The folders at the top of the repository.
