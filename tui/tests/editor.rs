@@ -66,6 +66,8 @@ fn tab_completes_names_flags_roles_nodes_and_moments() {
         ("raft --nodes 7 --crash n1,n7<Tab>", "raft --nodes 7 --crash n1,n7@▏"),
         ("raft --crash n1,n7<Tab>", "raft --crash n1,n7▏"),
         ("raft --c<Down><Up><Tab>", "raft --clients ▏"),
+        ("gossip --fan<Tab>", "gossip --fanout ▏"),
+        ("raft --fan<Tab>", "raft --fan▏"),
     ] {
         assert_eq!(first_line(RAFT, &format!("r<Ctrl-u>{keys}")), format!(" orrery tui {line}"));
     }
