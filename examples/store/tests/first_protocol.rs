@@ -1,4 +1,4 @@
-//! Checks that the steps in docs/test/first-protocol.md work, and so does the node in README.md.
+//! Checks that the steps in docs/test/first-protocol.md work.
 
 use std::process::Command;
 
@@ -95,11 +95,4 @@ fn the_commands_work_on_the_test() {
         assert_eq!(output.status.code(), Some(code), "{arguments}");
         assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
     }
-}
-
-#[test]
-fn the_readme_shows_the_node_that_is_tested() {
-    let (_comment, code) = include_str!("readme/mod.rs").split_once("\n\n").unwrap();
-    let block = format!("```rust\n{code}```");
-    assert!(include_str!("../../../README.md").contains(&block), "README.md lacks:\n{block}");
 }

@@ -2,11 +2,10 @@
 
 mod counter;
 mod first_protocol;
+mod readme;
 mod support;
 
-// The tests of the protocol at the end of its page and that of the README, which are slow.
+// The tests of the protocol at the end of its page, which are slow.
 #[cfg(feature = "thorough")]
 #[path = "../src/protocol.rs"]
 mod protocol;
-#[cfg(feature = "thorough")]
-mod readme;

@@ -1,34 +1,47 @@
-//! The node and the test that README.md shows.
+//! The test in README.md fails with the output that the README shows, and passes with the line that it adds.
 
-use orrery::node::*;
+use std::process::Command;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-struct Gossip {
-    highest: NodeId,
-}
+mod fixed;
+mod shown;
 
-protocol!(Gossip { Message = NodeId });
+const README: &str = include_str!("../../../../README.md");
 
-impl Node for Gossip {
-    type Protocol = Self;
-    fn on_start(start: Start<'_, Self>, ctx: &mut Context<'_, Self>) -> Self {
-        ctx.set_timer((), ms(100));
-        Self { highest: start.id }
-    }
-    fn on_timer(&mut self, _timer: (), ctx: &mut Context<'_, Self>) {
-        ctx.broadcast(&self.highest);
-        ctx.set_timer((), ms(100)); // Without this line, the test fails.
-    }
-    fn on_message(&mut self, _from: NodeId, id: NodeId, _ctx: &mut Context<'_, Self>) {
-        self.highest = self.highest.max(id);
-    }
+/// The code of one of these modules, without its first comment and without the attribute that ignores its test.
+fn code_of(module: &str) -> String {
+    let (_comment, code) = module.split_once("\n\n").unwrap();
+    code.split_inclusive('\n').filter(|line| !line.contains("ignore = ")).collect()
 }
 
 #[test]
-fn all_learn_the_highest_id() {
-    orrery::sweep::<Gossip>(())
-        .nodes(3)
-        .always("at least its id", |w| w.world().up().all(|(id, node)| node.highest >= id))
-        .after_heal("agreed", secs(2), |w| w.up().all(|node| node.highest == NodeId(3)))
-        .check();
+fn the_readme_shows_the_code_that_is_tested() {
+    let shown = code_of(include_str!("shown.rs"));
+    assert!(README.contains(&format!("```rust\n{shown}```")), "README.md lacks:\n{shown}");
+
+    let added = "ctx.set_timer((), ms(100));";
+    assert!(README.contains(&format!("If `on_timer` ends with `{added}`")));
+    let broadcast = "ctx.broadcast(&self.highest);\n";
+    let fixed = shown.replace(broadcast, &format!("{broadcast}        {added}\n"));
+    assert_eq!(code_of(include_str!("fixed.rs")), fixed);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_readme_shows_what_its_test_prints() {
+    let output = Command::new(std::env::current_exe().unwrap())
+        .args(["--ignored", "--exact", "readme::shown::all_learn_the_highest_id"])
+        // From a folder outside of the package, the test does not find its source, and so saves no failure beside it.
+        .current_dir(std::env::temp_dir())
+        .output()
+        .unwrap();
+    let printed = String::from_utf8(output.stdout).unwrap();
+
+    let (_, rest) = README.split_once("<!-- output of this test -->\n```text\n").unwrap();
+    let (shown, _) = rest.split_once("```").unwrap();
+    assert!(!output.status.success(), "{printed}");
+    assert!(shown.contains("agreed"), "the README must show the missed goal");
+    assert!(
+        printed.contains(shown),
+        "README.md is stale. Copy the counterexample from:\n{printed}"
+    );
 }
