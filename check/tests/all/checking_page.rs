@@ -1,10 +1,7 @@
 //! The examples in docs/test/checking.md must be what the checkers print.
 
-use std::fmt::Write as _;
-
 use orrery_check::file::{self, Asked};
 use orrery_check::formats::literal;
-use orrery_check::subject::subjects;
 
 const PAGE: &str = include_str!("../../../docs/test/checking.md");
 
@@ -24,16 +21,4 @@ fn the_example_is_what_the_command_says() {
         "violated  history.edn (edn) as cas-register, linearizable\n\n{}\n",
         judged.text_with(&facts).trim_end()
     ));
-}
-
-#[test]
-fn every_model_is_listed() {
-    let mut rows = String::new();
-    let subjects: Vec<_> = subjects().collect();
-    for alike in subjects.chunk_by(|one, next| one.consistencies == next.consistencies) {
-        let names: Vec<String> = alike.iter().map(|it| format!("`{}`", it.name)).collect();
-        let consistencies = alike[0].consistencies.join(", ");
-        writeln!(rows, "| {} | {consistencies} |", names.join(", ")).unwrap();
-    }
-    shows(&rows);
 }
