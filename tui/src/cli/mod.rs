@@ -1,4 +1,6 @@
 //! The command line, with a module for each command.
+//!
+//! A new command needs a module here and its call in this file, its options in `args`, and its group in `help.rs`.
 
 mod answers;
 mod args;
@@ -31,6 +33,7 @@ mod link;
 mod list;
 #[cfg(feature = "builtin")]
 mod maelstrom;
+mod man;
 mod meanwhile;
 mod new;
 mod output;
@@ -56,6 +59,7 @@ mod sweep;
 mod telling;
 mod transcript;
 mod tui;
+mod variables;
 mod verify;
 #[cfg(feature = "web")]
 mod web;
@@ -72,6 +76,7 @@ use orrery_sim::Registration;
 
 use args::{Arguments, Command, Conditions, SchemaOf};
 use output::Output;
+pub use variables::{VARIABLES, Variable, VariableGroup};
 
 /// The exit code of a command. All commands use the same numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -221,6 +226,9 @@ impl Cli {
     }
 
     /// Adds a protocol, made by [`orrery_harness::registered`].
+    ///
+    /// Its `Registration` needs only `Node`, `Parameters`, `NAME` and `set_up`. The parameters derive `JsonSchema`, so add
+    /// `schemars = "1"` to your dependencies.
     #[must_use]
     pub fn with(mut self, subject: Subject) -> Self {
         self.added.push(subject.name());
@@ -231,6 +239,18 @@ impl Cli {
 
     /// Adds a property test, as a protocol and as a scenario with this name. So `run NAME`, `tui NAME`, `hunt NAME` and all other
     /// commands work on it, scenario files can name it, and the failures that it has saved open.
+    ///
+    /// Call it once for each configuration. If several tests have the same type of node, a saved failure belongs to the one that has
+    /// the name of its test function. `--set protocol=NAME` chooses another.
+    ///
+    /// A scenario file with `protocol = "NAME"` takes these parts from the test:
+    ///
+    /// - The configuration and the fault model always apply. The file's only `parameters` are the sizes of groups.
+    /// - The safety properties apply, unless the file's `check` has `always`, `history` or a key such as `durable` in their place.
+    /// - The goals of `.after_heal` apply if the file has a `swarm` and no `goals`. A goal without `when` names one of them.
+    /// - The operations apply if the file asks for them, as with `clients = { count = 2, mix = "test" }`.
+    /// - `.links`, `.disks`, `.clocks`, `.swarm`, `.plan`, `.outages`, `.aimed` and `.connections` apply if the file has a `swarm`.
+    ///   They then override the file.
     #[must_use]
     pub fn with_test<N: Testable>(mut self, name: &'static str, test: PropertyTest<N>) -> Self {
         let (subject, case) = test.offered_as(name);
@@ -255,6 +275,15 @@ impl Cli {
 
     fn command(&self) -> clap::Command {
         help::command(self.is_builtin)
+    }
+
+    /// The protocol of the first built-in name or scenario after the command, such as `gossip` in `orrery sweep gossip --help`.
+    fn typed_protocol(&self) -> Option<&Subject> {
+        let scenario = std::env::args_os().skip(2).find_map(|word| {
+            let word = word.to_str()?;
+            self.catalogue.base(word).or_else(|| self.catalogue.get(word))
+        })?;
+        self.registry.get(scenario.protocol())
     }
 
     /// Refuses a command that is about all built-in `things`, if this program has none.
@@ -323,17 +352,11 @@ impl Cli {
                 Ok(Exit::AsExpected)
             }
             Some(Command::Man) => {
-                clap_mangen::Man::new(self.command()).render(output.writer())?;
+                man::write(self.command(), output.writer())?;
                 Ok(Exit::AsExpected)
             }
         }
     }
-}
-
-/// The declaration of all commands and options of the program `orrery`.
-#[doc(hidden)]
-pub fn declaration() -> clap::Command {
-    help::command(true)
 }
 
 /// Reports the error, if there is one.
@@ -359,7 +382,11 @@ fn finish(cli: &Cli, result: Result<Exit, CliError>, output: &mut Output) -> Exi
 /// Clap's own message: help and version are no errors.
 fn usage(cli: &Cli, error: &clap::Error, output: &mut Output) -> Result<Exit, CliError> {
     if !error.use_stderr() {
-        output.message(&error.render())?;
+        // The help of a command shows only those options of single protocols that apply.
+        let fitted = cli.typed_protocol().and_then(|protocol| {
+            help::command_for(cli.is_builtin, Some(protocol)).try_get_matches().err()
+        });
+        output.message(&fitted.as_ref().unwrap_or(error).render())?;
         return Ok(Exit::AsExpected);
     }
     // Clap's own tip and usage could point elsewhere.

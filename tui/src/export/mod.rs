@@ -2,6 +2,8 @@
 //!
 //! Everything is created from a [`Session`], so live runs, forks and recordings can be exported in the same way. The
 //! documentation of each format says what it leaves out. Everything else is either written completely or refused.
+//!
+//! A new export needs a file in this folder, and its `Format` in this file.
 
 #[cfg(feature = "cli")]
 pub(crate) mod animation;
@@ -183,6 +185,14 @@ impl Format {
     /// The largest number of events that is useful in such a file; `None` if there is no limit.
     fn most(self, session: &dyn Session) -> Option<u64> {
         match self {
+            Self::Svg | Self::Html if !svg::has_diagram(session) => None,
+            _ => self.event_limit(),
+        }
+    }
+
+    /// The same for any run that is small enough to have a diagram.
+    pub const fn event_limit(self) -> Option<u64> {
+        match self {
             Self::Jsonl
             | Self::Shiviz
             | Self::Perfetto
@@ -192,7 +202,6 @@ impl Format {
             | Self::Figure
             | Self::Screenshot
             | Self::Animation => None,
-            Self::Svg | Self::Html if !svg::has_diagram(session) => None,
             Self::Mermaid => Some(500),
             Self::Svg | Self::Dot | Self::Html | Self::Sequence => Some(5_000),
             Self::Asciicast => Some(2_000),

@@ -4,6 +4,15 @@
 //! If an image follows the comment, its file is the output.
 //! Below `<!-- rule FILE FUNCTION.. -->` are functions of `protocols/src`, without their planted bugs.
 //! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks, the pictures and their links to the lab.
+//! Between `<!-- generated KIND -->` and `<!-- end -->` is a table that one of the modules makes; [`generated`] describes these.
+
+mod commands;
+mod course_keys;
+mod debugger_keys;
+mod environment;
+mod generated;
+mod schema_keys;
+mod textbook;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -24,22 +33,45 @@ fn must_update() -> bool {
     std::env::var_os("UPDATE_DOCS").is_some()
 }
 
-/// The pages in this folder and below it.
-fn pages_in(folder: &Path) -> Vec<PathBuf> {
-    let mut pages = Vec::new();
+/// The files with this extension in a folder and below it.
+fn files_in(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.ends_with("target") || path.ends_with("node_modules") {
             continue;
         }
         if path.is_dir() {
-            pages.extend(pages_in(&path));
-        } else if path.extension().is_some_and(|extension| extension == "md") {
-            pages.push(path);
+            files.extend(files_in(&path, extension));
+        } else if path.extension().is_some_and(|it| it == extension) {
+            files.push(path);
         }
     }
-    pages.sort();
-    pages
+    files.sort();
+    files
+}
+
+fn pages_in(folder: &Path) -> Vec<PathBuf> {
+    files_in(folder, "md")
+}
+
+/// The Rust files of the crates that users get, without their integration tests.
+fn product_sources() -> Vec<PathBuf> {
+    let folders = [
+        "check",
+        "course",
+        "explore",
+        "harness",
+        "process",
+        "protocols",
+        "scenarios",
+        "sim",
+        "tui",
+    ];
+    let files = folders.iter().flat_map(|folder| files_in(&root().join(folder), "rs"));
+    let is_source =
+        |file: &PathBuf| file.strip_prefix(root()).unwrap().iter().any(|part| part == "src");
+    files.filter(is_source).collect()
 }
 
 /// The pages that may have such blocks.
@@ -350,14 +382,18 @@ fn has_section(page: &Path, section: &str) -> bool {
 #[test]
 fn every_link_leads_somewhere() {
     let others = ["ARCHITECTURE.md", "CONTRIBUTING.md"].map(|name| root().join(name));
+    let mut problems = Vec::new();
     for page in pages().into_iter().chain(others) {
         // The test of the pictures may still be writing a new one.
         let made: Vec<PathBuf> = pictures(&page).into_iter().map(|(_, file)| file).collect();
         for (file, section) in links(&page).into_iter().filter(|(file, _)| !made.contains(file)) {
             let exists = file.exists() && (section.is_empty() || has_section(&file, &section));
-            assert!(exists, "{} links to {}#{section}", page.display(), file.display());
+            if !exists {
+                problems.push(format!("{} links to {}#{section}", page.display(), file.display()));
+            }
         }
     }
+    assert!(problems.is_empty(), "{problems:#?}");
 }
 
 /// The folders at the top of the repository.
@@ -393,13 +429,34 @@ fn every_path_in_backticks_exists() {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
+/// Messages and comments send their readers to pages of the manual.
 #[test]
-fn the_index_lists_every_page() {
+fn every_page_that_the_code_names_exists() {
+    let mut problems = Vec::new();
+    for file in product_sources() {
+        let source = std::fs::read_to_string(&file).unwrap();
+        let words = source.split(|it: char| !it.is_alphanumeric() && !"./-_".contains(it));
+        for word in words.map(|word| word.trim_end_matches('.')) {
+            let is_page = word.starts_with("docs/") && Path::new(word).extension().is_some();
+            if is_page && !root().join(word).exists() {
+                problems.push(format!("{} names {word}", file.display()));
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// The manual has one index, and the book of protocols has another.
+#[test]
+fn the_indexes_list_every_page() {
     let docs = root().join("docs");
-    let listed = links(&docs.join("README.md"));
-    let index = docs.join("README.md");
-    for page in pages_in(&docs).iter().filter(|page| **page != index) {
-        let is_listed = listed.iter().any(|(file, _)| file == page);
-        assert!(is_listed, "docs/README.md does not list {}", page.display());
+    let indexes = [docs.join("README.md"), docs.join("learn/protocols/README.md")];
+    let mut listed = vec![indexes[0].canonicalize().unwrap()];
+    for (file, _) in indexes.iter().flat_map(|index| links(index)) {
+        listed.extend(file.canonicalize());
+    }
+    for page in pages_in(&docs) {
+        let is_listed = listed.contains(&page.canonicalize().unwrap());
+        assert!(is_listed, "no index lists {}", page.display());
     }
 }
