@@ -30,7 +30,7 @@ tables! {
         "setup": text("For the protocol `linux`, a command that prepares the disks, once for all seeds."),
         "client": text("For the protocol `linux`, the program that carries out the clients' requests."),
         "checker": json!({ "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run, for the protocols `process` and `linux`." }),
-        "nodes": whole(&format!("The number of nodes, at most {NODES_MAX}. They are called n1, n2 and so on. A file with `format` needs this key, unless it has groups, or its parameters list parts.")),
+        "nodes": whole(&format!("The number of nodes, at most {NODES_MAX}, or fewer for some protocols. They are called n1, n2 and so on. A file with `format` needs this key, unless it has groups, or its parameters list parts.")),
         "seed": whole("The seed of all random values, unless the command names another. The default is 1."),
         "one_seed": flag("With `true`, only the run of `seed` must have the expected verdict, and a sweep says so."),
         "stop_at": described("duration", "The end of the run, in simulated time. A file with `format` needs this key, unless a swarm chooses the end."),
