@@ -9,4 +9,5 @@ pub use crate::monitors::words::{
 };
 pub use crate::support::summary::Summary;
 pub use crate::support::value::difference::{Difference, differences};
+pub use crate::support::value::long_map::long_map;
 pub use crate::support::value::parts::{Container, Label, Part, Shape};

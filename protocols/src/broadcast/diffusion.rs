@@ -13,7 +13,9 @@ use super::{Algorithm, Ctx};
 
 /// The processes from which each broadcast has arrived.
 #[derive(Clone, Debug, Default, Serialize)]
-pub(super) struct Diffusion(BTreeMap<Id, BTreeSet<NodeId>>);
+pub(super) struct Diffusion(
+    #[serde(serialize_with = "orrery_sim::internal::long_map")] BTreeMap<Id, BTreeSet<NodeId>>,
+);
 
 impl Diffusion {
     pub(super) fn knows(&self, id: Id) -> bool {

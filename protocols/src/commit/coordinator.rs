@@ -53,6 +53,7 @@ pub struct Coordinator {
     number: u64,
     pub(super) open: BTreeMap<TxId, Open>,
     /// The outcomes that the coordinator must never forget, in protocols that require this.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) known: BTreeMap<TxId, Outcome>,
     /// The restart counts that participants have reported.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]

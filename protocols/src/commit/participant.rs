@@ -70,10 +70,12 @@ pub struct Participant {
     pub(super) active: BTreeMap<TxId, Branch>,
     /// Work whose locks it has released without voting yes. This grows with the run.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) dropped: BTreeMap<TxId, OperationId>,
     /// Transactions in doubt: it voted yes and does not know the outcome.
     pub(super) prepared: BTreeMap<TxId, Prepared>,
     /// The outcomes of all other transactions. This grows with the run.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) finished: BTreeMap<TxId, Finished>,
     /// The finished transactions that it decided heuristically, and whose true outcome it has not heard.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]

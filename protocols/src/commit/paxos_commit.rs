@@ -65,6 +65,7 @@ impl Default for Instance {
 /// The acceptor of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Acceptor {
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) instances: BTreeMap<TxId, Instance>,
 }
 
@@ -112,6 +113,7 @@ pub(super) struct Recovery {
 /// The leader of a node. It learns outcomes and runs ballots.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Leader {
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) tallies: BTreeMap<TxId, Tally>,
     pub(super) recoveries: BTreeMap<TxId, Recovery>,
     /// The highest round that it knows of.
@@ -119,7 +121,9 @@ pub struct Leader {
     /// How often it has started before.
     life: u32,
     /// The participants of each transaction that it leads.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     peers: BTreeMap<TxId, Vec<NodeId>>,
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) outcomes: BTreeMap<TxId, Outcome>,
 }
 

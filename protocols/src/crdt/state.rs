@@ -42,6 +42,7 @@ pub enum State {
     /// A sequence, the replicated growable array (specification 19).
     Sequence {
         /// Every element that was ever inserted, with the element after which it was inserted, and its letter.
+        #[serde(serialize_with = "orrery_sim::internal::long_map")]
         inserted: BTreeMap<ElementId, (Option<ElementId>, char)>,
         /// Those that were deleted.
         removed: BTreeSet<ElementId>,

@@ -106,6 +106,7 @@ pub struct Peer {
     /// lazyPushPeers: the peers that get announcements.
     pub(super) lazy: BTreeSet<NodeId>,
     /// receivedMsgs.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) received: BTreeMap<OperationId, Received>,
     /// missing: for each announced broadcast that has not arrived, the nodes that announced it and their distance.
     pub(super) missing: BTreeMap<OperationId, Vec<(NodeId, u32)>>,

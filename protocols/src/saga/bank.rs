@@ -28,6 +28,7 @@ pub struct Bank {
     /// The balance of each account.
     pub balances: BTreeMap<u32, i64>,
     /// The progress of every known step. This grows with the run.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub steps: BTreeMap<StepId, (Progress, Posting)>,
 }
 

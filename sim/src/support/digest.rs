@@ -20,6 +20,7 @@ pub struct Digest {
 ///
 /// The digests of states and messages include it, so the explorer sees it. The digest of a run, the
 /// fingerprints in call logs and the size of a message leave it out, so those files stay valid.
+/// A recording does not notice a change of it, so use it only in a form that is not [readable](Serializer::is_human_readable).
 #[derive(Clone, Copy, Debug)]
 #[doc(hidden)]
 pub struct Unrecorded<T>(T);

@@ -95,6 +95,7 @@ pub(super) struct Chain {
     /// The branch, from height 1 on.
     pub(super) blocks: Vec<Arc<Block>>,
     /// The blocks whose ancestors are all known.
+    #[serde(serialize_with = "orrery_sim::internal::long_map")]
     pub(super) known: BTreeMap<Hash, Arc<Block>>,
     /// The greatest total work of any known block.
     pub(super) most_work: u64,

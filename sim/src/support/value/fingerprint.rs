@@ -170,6 +170,9 @@ impl Serializer for Hasher<'_> {
         name: &'static str,
         inner: &T,
     ) -> Result<(), DigestError> {
+        if name == UNRECORDED {
+            return Ok(());
+        }
         self.name(Tag::Newtype, name);
         // Either the tree leaves it out too, or a summary stands for it.
         if name == UNRECORDED { Ok(()) } else { inner.serialize(self) }

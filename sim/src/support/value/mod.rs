@@ -2,6 +2,7 @@
 
 pub(crate) mod difference;
 mod fingerprint;
+pub(crate) mod long_map;
 pub(crate) mod parts;
 mod renamed;
 mod tree;
