@@ -38,6 +38,7 @@ impl Stall {
     /// Repeats the run of `session`. `None` unless it fails only by a missed goal or a rule of liveness, and can be repeated.
     pub fn of_run(session: &dyn Session) -> Option<Self> {
         let mut runner = session.rerun().filter(|_| session.free_play().is_none())?;
+        runner.skip_explanation();
         while runner.step() {}
         Self::at_end(&runner.conclude(), &runner)
     }
