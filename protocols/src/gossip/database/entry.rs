@@ -22,10 +22,14 @@ impl fmt::Debug for Timestamp {
     }
 }
 
-/// Serializes as it prints, with all digits.
 impl Serialize for Timestamp {
+    /// For people a text with all digits; for a digest and for the size of a message its two numbers.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{}@{}", self.time, self.site))
+        if serializer.is_human_readable() {
+            serializer.collect_str(&format_args!("{}@{}", self.time, self.site))
+        } else {
+            (self.time, self.site).serialize(serializer)
+        }
     }
 }
 

@@ -82,7 +82,7 @@ impl Monitor<Site> for Updates {
                 Note::Adopted { .. } | Note::Expired { .. } | Note::Reactivated { .. } => {}
             }
         }
-        let Some(site) = world.node(id) else { return Ok(()) };
+        let Some(site) = site_to_scan(id, step, world) else { return Ok(()) };
         for (key, entry) in site.entries.iter().chain(&site.dormant) {
             if !self.is_made(key, entry) {
                 return created(key, entry, vec![id]);
@@ -90,6 +90,19 @@ impl Monitor<Site> for Updates {
         }
         Ok(())
     }
+}
+
+/// The site, if its whole database is to be checked after this event: a start, a sync, or an event with notes.
+///
+/// A site notes each change, so most events leave the database as it was. A change without a note is seen at the next such event.
+fn site_to_scan<'a>(
+    id: NodeId,
+    step: &Step<Database>,
+    world: WorldRef<'a, Site>,
+) -> Option<&'a Site> {
+    let is_routine =
+        matches!(step.event, Event::Arrive { .. } | Event::Timer { .. } | Event::Ask { .. });
+    if is_routine && step.notes.is_empty() { None } else { world.node(id) }
 }
 
 const SOURCE: &str = "Demers, section 1.1";
@@ -162,7 +175,7 @@ impl Monitor<Site> for NewerWins {
                 }
             }
         }
-        let Some(site) = world.node(id) else { return Ok(()) };
+        let Some(site) = site_to_scan(id, step, world) else { return Ok(()) };
         let ages = || site.entries.iter().map(|(key, entry)| (key, entry.age()));
         if ages().eq(held.iter().map(|(key, age)| (key, *age))) {
             return Ok(());
@@ -387,8 +400,9 @@ fn values(world: WorldRef<'_, Site>, id: NodeId) -> Values<'_> {
 
 /// A site has the last stored entry of each key, unless that is a death certificate that it has discarded.
 pub(super) fn journal(site: &Site, records: Records<'_, Record>) -> Option<String> {
-    let mut stored: BTreeMap<_, _> =
-        records.map(|Record::Stored { key, entry }| (key, entry)).collect();
+    // Few keys have many records. `collect` would sort all records first.
+    let mut stored = BTreeMap::new();
+    stored.extend(records.map(|Record::Stored { key, entry }| (key, entry)));
     stored.retain(|key, entry| !entry.is_death() || site.entries.contains_key(*key));
     let in_memory = site.entries.iter().map(|(key, entry)| (key, InWords(entry)));
     let stored = stored.into_iter().map(|(key, entry)| (key, InWords(entry)));
