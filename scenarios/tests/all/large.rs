@@ -9,12 +9,12 @@ use crate::support::{case, run};
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn each_shape_of_partition_stops_messages_among_many_nodes() {
-    for shape in ["100ms..400ms", "ring@100ms", "minority@100ms", "n1@100ms"] {
+    for shape in ["1ms..190ms", "ring@1ms", "minority@1ms", "n1@1ms"] {
         let partition = format!("faults.partition={shape}");
-        let case = case("push-sum", &["nodes=20000", "duration=500ms", &partition]);
+        let case = case("ping", &["nodes=20000", "duration=200ms", &partition]);
         let subject = registry().get(&case.protocol).unwrap().clone();
         let Conclusion { report, .. } = subject.conclude(&case, &RunOptions::default()).unwrap();
-        assert_ne!(report.verdict, Verdict::Fail, "{shape}");
+        assert_eq!(report.verdict, Verdict::Pass, "{shape}");
         assert_eq!(report.ledger["partition"].effective, 1, "{shape}");
     }
 }
