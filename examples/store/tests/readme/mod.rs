@@ -26,6 +26,14 @@ fn the_readme_shows_the_code_that_is_tested() {
 }
 
 #[test]
+fn the_page_of_property_tests_shows_the_code_that_is_tested() {
+    let page = include_str!("../../../../docs/test/testing.md");
+    let blocks: Vec<&str> = page.split("```").filter_map(|it| it.strip_prefix("rust\n")).collect();
+    assert_eq!(blocks[0], code_of(include_str!("fixed.rs")));
+    assert!(include_str!("../../src/protocol.rs").contains(blocks[1]), "{}", blocks[1]);
+}
+
+#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn the_readme_shows_what_its_test_prints() {
     let output = Command::new(std::env::current_exe().unwrap())
