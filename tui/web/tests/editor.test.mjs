@@ -53,13 +53,13 @@ test("a handler that loops fails, and one that resists can be stopped", async (t
 
 test("points go when the code changes, and come back with that code", async (t) => {
   const page = await visit(t, "#assignment=echo");
-  await tested(page, echo("str(uuid4())"));
-  await shows(page, "#status", "100 of 100 points");
+  await tested(page, echo("self.id"));
+  await shows(page, "#status", "20 of 100 points");
   await enter(page, "broken(");
   await shows(page, "#status", "The code has changed");
-  assert.doesNotMatch(await page.innerText("#desk"), /points|pass/);
-  await enter(page, echo("str(uuid4())"));
-  await shows(page, "#status", "100 of 100 points");
+  assert.doesNotMatch(await page.innerText("#desk"), /of 100|20\/20/);
+  await enter(page, echo("self.id"));
+  await shows(page, "#status", "20 of 100 points");
   // An edit during a test makes its result old at once.
   await page.click("#test");
   await enter(page, "broken(");
@@ -87,7 +87,9 @@ test("a handler that sleeps, or that catches its interruption, ends with a messa
 
 test("each file keeps its undo history", async (t) => {
   const page = await visit(t, "#assignment=echo");
-  await enter(page, "# mine");
+  await page.click(".cm-content");
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.press("Backspace");
   await page.selectOption("#file", "orrery.py");
   await page.locator('.cm-content[aria-label="orrery.py"]').waitFor();
   await page.selectOption("#file", "node.py");

@@ -175,6 +175,8 @@ export async function assertAccessible(page) {
 export async function enter(page, code) {
   await page.click(".cm-content");
   await page.keyboard.press("ControlOrMeta+a");
+  // Firefox would leave an empty line if the new text replaced a selection.
+  await page.keyboard.press("Backspace");
   await page.keyboard.insertText(code);
 }
 
