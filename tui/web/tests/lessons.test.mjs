@@ -78,8 +78,8 @@ test("a double click or a held key reveals no answer", async (t) => {
   await page.mouse.down();
   await page.mouse.up();
   await shows(page, "#go-on", "Show me");
-  await page.mouse.down({ clickCount: 2 });
-  await page.mouse.up({ clickCount: 2 });
+  // Firefox's driver counts clicks by their time, which depends on the machine.
+  await page.dispatchEvent("#go-on", "click", { detail: 2 });
   await settled(page);
   assert.equal(await count(page, "#lesson .result"), 0);
   await click(page, "Previous");
