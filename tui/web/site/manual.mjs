@@ -111,7 +111,7 @@ export function writeBooks(root, site) {
     for (const [path, content] of own.flatMap(([, { files }]) => [...files]))
       write(join(scratch, "src", path), content);
     write(join(scratch, "src/SUMMARY.md"), summary(root, book, pages));
-    write(join(scratch, "theme/header.hbs"), header(pages));
+    write(join(scratch, "theme/header.hbs"), header());
     write(join(scratch, "book.toml"), `[book]\ntitle = "Orrery: ${book.title}"\n${SETTINGS}`);
     execFileSync("mdbook", ["build", scratch, "--dest-dir", join(site, book.folder)], { stdio: "inherit" });
     rmSync(scratch, { recursive: true });
@@ -185,13 +185,11 @@ function withLinkedPictures(text, page, fragments) {
 
 /**
  * The row of links at the top of every page, as a template of mdBook.
- * @param {Map<string, Page>} pages
  */
-function header(pages) {
-  const books = [MANUAL, TEXTBOOK].filter(({ index }) => pages.has(index));
+function header() {
   const links = [
     ["Web app", "index.html"],
-    ...books.map(({ title, index }) => [title, addressOf(index)]),
+    ...[MANUAL, TEXTBOOK].map(({ title, index }) => [title, addressOf(index)]),
     ...[...CRATES].map(([name, path]) => [`API of ${name}`, `api/${path}`]),
   ];
   const anchors = links.map(
@@ -218,7 +216,7 @@ function summary(root, book, pages) {
     return unlisted.delete(page) ? [`- [${owner ? `${owner}: ` : ""}${title}](${published(page)})`] : [];
   };
   const lines = [...entry("README.md"), ...entry(book.index)];
-  const index = pages.has(book.index) ? readFileSync(join(root, book.index), "utf8") : "";
+  const index = readFileSync(join(root, book.index), "utf8");
   for (const line of index.split("\n")) {
     if (line.startsWith("##")) lines.push("", line.replace(/^#+/, "#"), "");
     if (!/^(\||\d\.)/.test(line)) continue;
@@ -235,7 +233,7 @@ function summary(root, book, pages) {
  * @param {Map<string, Page>} pages
  */
 function writeRedirects(site, pages) {
-  const gone = Object.entries(REDIRECTS).filter(([old]) => !pages.has(`docs/${old}`));
+  const gone = Object.entries(REDIRECTS);
   const ofTextbook = [...pages.keys()].filter((page) => bookOf(page) === TEXTBOOK);
   const moves = [...gone.map((pair) => pair.map((page) => `docs/${page}`)), ...ofTextbook.map((page) => [page, page])];
   for (const [old = "", page = ""] of moves) {
