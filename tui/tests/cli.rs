@@ -723,7 +723,7 @@ fn a_failure_without_its_saved_events_is_said_to_have_changed_only_if_it_has() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_late_failure_is_moved_to_the_beginning_in_a_few_runs() {
     let line = "shrink raft --nodes 3 --wipe n1,n2,n3@60s --duration 61s --max-runs 12 --json";
-    let output = scratch("late-failure").orrery(&Vec::from_iter(line.split(' ')));
+    let output = scratch("late-failure").orrery(&line.split(' ').collect::<Vec<_>>());
     let shrunk: serde_json::Value = serde_json::from_str(&out(&output)).unwrap();
     assert!(shrunk["before"]["events"].as_u64().unwrap() > 15_000, "{shrunk}");
     assert!(shrunk["after"]["stop_at_ns"].as_u64().unwrap() < 20_000_000_000, "{shrunk}");

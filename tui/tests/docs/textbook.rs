@@ -288,7 +288,7 @@ fn victim_and_time(case: &Case) -> (String, String) {
     let victim = match target {
         Target::Node(id) => id.to_string(),
         Target::Role(role) => role.clone(),
-        other => panic!("{} crashes {other:?}", case.scenario),
+        other @ Target::Item(_) => panic!("{} crashes {other:?}", case.scenario),
     };
     let time = match trigger {
         Trigger::At(time) => time.since(SimTime::ZERO).to_string(),

@@ -183,9 +183,7 @@ function withLinkedPictures(text, page, fragments) {
   });
 }
 
-/**
- * The row of links at the top of every page, as a template of mdBook.
- */
+/** The row of links at the top of every page, as a template of mdBook. */
 function header() {
   const links = [
     ["Web app", "index.html"],

@@ -241,10 +241,9 @@ impl Runner {
             properties: vec![],
             checklist: Checklist::default(),
         };
-        runner.monitors =
-            state_checks::add(runner.monitors, &runner.case, &runner.world, &runner.definition)?;
-        runner.monitors =
-            never::add(runner.monitors, &*runner.definition, &runner.case, &runner.world)?;
+        let Self { ref definition, ref case, ref world, .. } = runner;
+        runner.monitors = state_checks::add(runner.monitors, case, world, definition)?;
+        runner.monitors = never::add(runner.monitors, &**definition, case, world)?;
         runner.review_assertions();
         if runner.case.checks.ignores(report::LINEARIZABILITY) {
             runner.check_linearizable = linearizability::find_nonlinearizable;

@@ -80,10 +80,11 @@ impl Hasher<'_> {
 
 /// The methods for data that fits into one word.
 macro_rules! words {
-    ($tag:ident: $($method:ident($type:ty)),* => |$value:ident| $word:expr) => {
+    ($tag:ident: $($method:ident($type:ty)),* => |$value:ident: $wide:ty| $word:expr) => {
         $(
             #[inline]
             fn $method(mut self, $value: $type) -> Result<(), DigestError> {
+                let $value = <$wide>::from($value);
                 self.word(Tag::$tag, $word);
                 Ok(())
             }
@@ -111,11 +112,11 @@ impl Serializer for Hasher<'_> {
         false
     }
 
-    words! { Unsigned: serialize_u8(u8), serialize_u16(u16), serialize_u32(u32), serialize_u64(u64) => |it| u64::from(it) }
-    words! { Signed: serialize_i8(i8), serialize_i16(i16), serialize_i32(i32), serialize_i64(i64) => |it| i64::from(it).cast_unsigned() }
-    words! { Float: serialize_f32(f32), serialize_f64(f64) => |it| f64::from(it).to_bits() }
-    words! { Bool: serialize_bool(bool) => |it| u64::from(it) }
-    words! { Char: serialize_char(char) => |it| u64::from(it) }
+    words! { Unsigned: serialize_u8(u8), serialize_u16(u16), serialize_u32(u32), serialize_u64(u64) => |it: u64| it }
+    words! { Signed: serialize_i8(i8), serialize_i16(i16), serialize_i32(i32), serialize_i64(i64) => |it: i64| it.cast_unsigned() }
+    words! { Float: serialize_f32(f32), serialize_f64(f64) => |it: f64| it.to_bits() }
+    words! { Bool: serialize_bool(bool) => |it: u64| it }
+    words! { Char: serialize_char(char) => |it: u64| it }
 
     fn serialize_u128(mut self, number: u128) -> Result<(), DigestError> {
         self.word(Tag::Unsigned, (number >> 64) as u64);

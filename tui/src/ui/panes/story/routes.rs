@@ -6,8 +6,8 @@
 
 use orrery_harness::MarkKind;
 use orrery_harness::internal::Fate;
-use orrery_sim::step::LinkSet;
 use orrery_sim::SimTime;
+use orrery_sim::step::LinkSet;
 
 use super::axis::{Axis, reaches_receiver, share};
 use super::canvas::{Dot, x_of_column, y_of_line};
