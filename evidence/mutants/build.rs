@@ -16,6 +16,7 @@ const SHARED: &[&str] = &[
     "figure",
     "kit",
     "kv",
+    "node_list",
     "number",
     "permutation",
     "quorum",

@@ -6,7 +6,6 @@
 use orrery_harness::node::{
     Context, Duration, Node, NodeId, OperationId, Protocol, Serialize, Start,
 };
-use orrery_harness::prelude::faults::Group;
 use orrery_harness::prelude::*;
 
 #[global_allocator]
@@ -86,7 +85,7 @@ impl Node for Replica {
 fn test() -> PropertyTest<Replica> {
     orrery_harness::sweep::<Replica>(())
         .clients(2, 1..100_u64)
-        .faults(faults::none().and(Group::Message).and(Group::Partition))
+        .faults(faults::none().and(Message).and(Partition))
         .agrees_on_log("one log", |replica| &replica.log[..])
 }
 
