@@ -35,7 +35,7 @@ def sleep(seconds: float) -> None:
         pass
 
 
-time.sleep = sleep  # type: ignore[assignment]
+time.sleep = sleep
 
 
 class Waiting(BaseException):
