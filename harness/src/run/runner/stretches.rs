@@ -50,9 +50,8 @@ impl Runner {
             } else if self.begin_stretch() {
                 let before = self.clone();
                 if !self.passes_stretch(goes_on) {
-                    let suspect = self.world.events();
                     *self = before;
-                    self.shorten_stretch(suspect);
+                    self.catch_up();
                 }
             }
         }
@@ -67,22 +66,8 @@ impl Runner {
         // The copy runs ahead, which the display of progress must not show.
         let mut copy = Self { gauge: None, ..self.clone() };
         if !copy.passes_stretch(&|_| true) {
-            self.shorten_stretch(copy.world.events());
+            self.catch_up();
         }
-    }
-
-    /// Called at the beginning of a stretch that has failed at the event `suspect`. Mostly that event is the first wrong one, and
-    /// the stretch then ends before it. Otherwise the stretch gets all checks, whose time is quadratic in its length.
-    fn shorten_stretch(&mut self, suspect: u64) {
-        if suspect > self.world.events() + PAUSE {
-            let mut copy = Self { gauge: None, ..self.clone() };
-            copy.stretch.end = suspect - 1;
-            if copy.passes_stretch(&|_| true) {
-                self.stretch.end = suspect - 1;
-                return;
-            }
-        }
-        self.catch_up();
     }
 
     /// Makes all checks at once from now on, because no copy can foresee a run that is steered.
