@@ -33,6 +33,23 @@ impl Updates {
         let made = self.made.get(key).and_then(|updates| updates.get(&entry.timestamp));
         made.is_some_and(|made| made.as_ref() == value(&entry.item))
     }
+
+    fn check_database(&self, id: NodeId, site: &Site, when: EventTime) -> Result<(), Violation> {
+        for (key, entry) in site.entries.iter().chain(&site.dormant) {
+            if !self.is_made(key, entry) {
+                return Err(creation(id, key, entry, when));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn creation(id: NodeId, key: &str, entry: &Entry, when: EventTime) -> Violation {
+    let facts = vec![
+        format!("{id} has {:?} for {key} at {when}", InWords(entry)),
+        String::from("no client had asked for that at this timestamp"),
+    ];
+    Violation { rule: "No Creation", source: SOURCE, facts, nodes: vec![id] }
 }
 
 /// Whether a client has asked for this entry in `operation`.
@@ -60,41 +77,35 @@ impl Monitor<Site> for Updates {
 
     fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        let created = |key: &str, entry: &Entry, nodes| {
-            let facts = vec![
-                format!("{id} has {:?} for {key} at {}", InWords(entry), step.when()),
-                String::from("no client had asked for that at this timestamp"),
-            ];
-            Err(Violation { rule: "No Creation", source: SOURCE, facts, nodes })
-        };
         for note in &step.notes {
             match note {
                 Note::Updated { operation, key, entry } => {
                     if !is_requested(*operation, key, entry, world) {
-                        return created(key, entry, vec![id]);
+                        return Err(creation(id, key, entry, step.when()));
                     }
                     let updates = self.made.entry(key.clone()).or_default();
                     updates.insert(entry.timestamp, value(&entry.item).cloned());
                 }
                 Note::Adopted { key, entry, from, .. } if !self.is_made(key, entry) => {
-                    return created(key, entry, vec![id, *from]);
+                    let violation = creation(id, key, entry, step.when());
+                    return Err(Violation { nodes: vec![id, *from], ..violation });
                 }
                 Note::Adopted { .. } | Note::Expired { .. } | Note::Reactivated { .. } => {}
             }
         }
         let Some(site) = site_to_scan(id, step, world) else { return Ok(()) };
-        for (key, entry) in site.entries.iter().chain(&site.dormant) {
-            if !self.is_made(key, entry) {
-                return created(key, entry, vec![id]);
-            }
-        }
-        Ok(())
+        self.check_database(id, site, step.when())
+    }
+
+    fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
+        world.up().try_for_each(|(id, site)| self.check_database(id, site, world.when()))
     }
 }
 
 /// The site, if its whole database is to be checked after this event: a start, a sync, or an event with notes.
 ///
-/// A site notes each change, so most events leave the database as it was. A change without a note is seen at the next such event.
+/// A site notes each change, so most events leave the database as it was. A change without a note is seen at the next such event,
+/// or at the end of the run.
 fn site_to_scan<'a>(
     id: NodeId,
     step: &Step<Database>,
@@ -128,6 +139,38 @@ impl NewerWins {
     pub(super) fn new(nodes: u32) -> Self {
         let nodes = nodes as usize;
         Self { held: vec![BTreeMap::new(); nodes], incarnations: vec![0; nodes] }
+    }
+
+    fn check_database(
+        &mut self,
+        id: NodeId,
+        site: &Site,
+        when: EventTime,
+    ) -> Result<(), Violation> {
+        let held = &mut self.held[id.index()];
+        let ages = || site.entries.iter().map(|(key, entry)| (key, entry.age()));
+        if ages().eq(held.iter().map(|(key, age)| (key, *age))) {
+            return Ok(());
+        }
+        for (key, age) in &*held {
+            let entry = site.entries.get(key);
+            if entry.is_none_or(|entry| entry.age() < *age) {
+                let has =
+                    entry.map_or_else(|| "nothing".into(), |entry| format!("{:?}", InWords(entry)));
+                let facts = vec![
+                    format!("{id} has {has} for {key} at {}", when),
+                    format!("it had what was updated at {:?}", age.0),
+                ];
+                return Err(Violation {
+                    rule: "Newer Wins",
+                    source: SOURCE,
+                    facts,
+                    nodes: vec![id],
+                });
+            }
+        }
+        *held = ages().map(|(key, age)| (key.clone(), age)).collect();
+        Ok(())
     }
 }
 
@@ -176,29 +219,11 @@ impl Monitor<Site> for NewerWins {
             }
         }
         let Some(site) = site_to_scan(id, step, world) else { return Ok(()) };
-        let ages = || site.entries.iter().map(|(key, entry)| (key, entry.age()));
-        if ages().eq(held.iter().map(|(key, age)| (key, *age))) {
-            return Ok(());
-        }
-        for (key, age) in &*held {
-            let entry = site.entries.get(key);
-            if entry.is_none_or(|entry| entry.age() < *age) {
-                let has =
-                    entry.map_or_else(|| "nothing".into(), |entry| format!("{:?}", InWords(entry)));
-                let facts = vec![
-                    format!("{id} has {has} for {key} at {}", step.when()),
-                    format!("it had what was updated at {:?}", age.0),
-                ];
-                return Err(Violation {
-                    rule: "Newer Wins",
-                    source: SOURCE,
-                    facts,
-                    nodes: vec![id],
-                });
-            }
-        }
-        *held = ages().map(|(key, age)| (key.clone(), age)).collect();
-        Ok(())
+        self.check_database(id, site, step.when())
+    }
+
+    fn finish(&mut self, world: WorldRef<'_, Site>) -> Result<(), Violation> {
+        world.up().try_for_each(|(id, site)| self.check_database(id, site, world.when()))
     }
 }
 
