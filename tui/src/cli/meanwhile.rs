@@ -1,7 +1,7 @@
 //! The circumstances of operations: leaders, partitions and outages. Drawings of a history show them below its
 //! operations.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use orrery_check::picture::Band;
 use orrery_harness::marks::leads;
@@ -9,6 +9,7 @@ use orrery_harness::session::{Row, RowKind};
 use orrery_harness::{FaultWord, Mark, MarkKind};
 use orrery_sim::NodeId;
 use orrery_sim::plan::NodeChange;
+use orrery_sim::step::LinkSet;
 
 /// Time spans in a run, found while its rows are read.
 #[derive(Default)]
@@ -18,7 +19,7 @@ pub(super) struct Meanwhile {
     leading: BTreeMap<NodeId, usize>,
     out: BTreeMap<NodeId, usize>,
     /// The current partitions, each with its links that are still cut.
-    cuts: Vec<(usize, BTreeSet<(NodeId, NodeId)>)>,
+    cuts: Vec<(usize, LinkSet)>,
 }
 
 impl Meanwhile {
@@ -32,7 +33,7 @@ impl Meanwhile {
         let now = row.time.as_nanos();
         if let RowKind::Fault { word, pairs } = &row.kind {
             self.fault(FaultWord::of(word).change(), row, now);
-            self.links(FaultWord::of(word).traits().closes_links, &pairs.to_vec(), row, now);
+            self.links(FaultWord::of(word).traits().closes_links, pairs, row, now);
         }
         if let (Some(node), Some(role)) = (row.node, &row.new_role) {
             if leads(role) {
@@ -71,17 +72,17 @@ impl Meanwhile {
     }
 
     /// Links were closed, or opened again.
-    fn links(&mut self, closes: bool, pairs: &[(NodeId, NodeId)], row: &Row, now: u64) {
+    fn links(&mut self, closes: bool, pairs: &LinkSet, row: &Row, now: u64) {
         if pairs.is_empty() {
             return;
         }
         if closes {
             let place = self.begin(Band::fault(row.title_with_sides(), now, None));
-            self.cuts.push((place, pairs.iter().copied().collect()));
+            self.cuts.push((place, pairs.clone()));
             return;
         }
         for (_, closed) in &mut self.cuts {
-            closed.retain(|pair| !pairs.contains(pair));
+            *closed = closed.without(pairs);
         }
         let (over, lasting) = std::mem::take(&mut self.cuts)
             .into_iter()
