@@ -21,7 +21,7 @@ use orrery_sim::registration::Statistic;
 use orrery_sim::units::Moment;
 use serde_json::{Value as Json, json};
 
-use super::generated::{assert_current, sentence, table};
+use super::generated::{assert_current, code, codes, sentence, table};
 use super::{pages_in, root};
 
 static REGISTRY: LazyLock<Registry> = LazyLock::new(registry);
@@ -30,14 +30,6 @@ static SCENARIOS: LazyLock<Vec<Scenario>> = LazyLock::new(|| Catalogue::builtin(
 /// The protocols that the textbook must have. The others run users' programs.
 fn protocols() -> impl Iterator<Item = &'static Subject> {
     REGISTRY.all().filter(|subject| !subject.runs_programs())
-}
-
-fn code(text: &str) -> String {
-    format!("`{text}`")
-}
-
-fn codes<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
-    texts.into_iter().map(code).collect::<Vec<_>>().join(", ")
 }
 
 fn kind(scenario: &Scenario) -> Kind {
