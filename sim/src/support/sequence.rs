@@ -8,6 +8,8 @@ use serde::{Serialize, Serializer};
 // It has no weak references, so a push needs no atomic write to learn that its chunk is not shared.
 use triomphe::Arc;
 
+use crate::support::value::stamp::Stamp;
+
 /// The number of elements in a full chunk. A copy costs one reference count per chunk, and the first push after it
 /// copies the last chunk, so chunks should be neither short nor long.
 const CHUNK: usize = 128;
@@ -19,20 +21,21 @@ pub struct Sequence<T> {
     chunks: Vec<Arc<Vec<T>>>,
     /// Kept separately, so that [`Sequence::len`] need not read the last chunk.
     len: usize,
+    stamp: Stamp,
 }
 
-crate::support::reuse::clone_by_fields!(Sequence<T: Clone>: chunks len);
+crate::support::reuse::clone_by_fields!(Sequence<T: Clone>: chunks len stamp);
 
 impl<T> Default for Sequence<T> {
     fn default() -> Self {
-        Self { chunks: Vec::new(), len: 0 }
+        Self::new()
     }
 }
 
 impl<T> Sequence<T> {
     /// An empty sequence.
     pub const fn new() -> Self {
-        Self { chunks: Vec::new(), len: 0 }
+        Self { chunks: Vec::new(), len: 0, stamp: Stamp::new() }
     }
 
     /// The number of elements.
@@ -87,6 +90,7 @@ impl<T: Clone> Sequence<T> {
     /// Appends an element.
     #[inline]
     pub fn push(&mut self, element: T) {
+        self.stamp.void();
         self.len += 1;
         match self.chunks.last_mut() {
             Some(last) if last.len() < CHUNK => {
@@ -118,6 +122,7 @@ impl<T: Clone> Sequence<T> {
         if chunk.len() <= index % CHUNK {
             return None;
         }
+        self.stamp.void();
         Arc::make_mut(chunk).get_mut(index % CHUNK)
     }
 
@@ -126,6 +131,7 @@ impl<T: Clone> Sequence<T> {
         if self.len() <= len {
             return;
         }
+        self.stamp.void();
         self.len = len;
         self.chunks.truncate(len.div_ceil(CHUNK));
         let rest = len % CHUNK;
@@ -184,7 +190,7 @@ impl<T: fmt::Debug> fmt::Debug for Sequence<T> {
 
 impl<T: Serialize> Serialize for Sequence<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self)
+        self.stamp.serialize_or(serializer, |serializer| serializer.collect_seq(self))
     }
 }
 

@@ -42,7 +42,7 @@ enum Tag {
 }
 
 /// The serializer, and the builder of each container.
-struct Hasher<'a> {
+pub(super) struct Hasher<'a> {
     digest: &'a mut Digest,
     most: Cell<usize>,
     /// The number of elements, keys and values that are still to be left out.
@@ -171,12 +171,12 @@ impl Serializer for Hasher<'_> {
         name: &'static str,
         inner: &T,
     ) -> Result<(), DigestError> {
+        // Either the tree leaves it out too, or a summary stands for it.
         if name == UNRECORDED {
             return Ok(());
         }
         self.name(Tag::Newtype, name);
-        // Either the tree leaves it out too, or a summary stands for it.
-        if name == UNRECORDED { Ok(()) } else { inner.serialize(self) }
+        inner.serialize(self)
     }
     #[inline]
     fn serialize_newtype_variant<T: Serialize + ?Sized>(

@@ -5,9 +5,10 @@ mod fingerprint;
 pub(crate) mod long_map;
 pub(crate) mod parts;
 mod renamed;
+pub(crate) mod stamp;
 mod tree;
 
-use std::fmt;
+use std::fmt::{self, Write as _};
 
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
@@ -185,58 +186,59 @@ impl fmt::Display for Value {
             Self::Null => f.write_str("-"),
             Self::Bool(truth) => write!(f, "{truth}"),
             Self::Int(number) => write!(f, "{number}"),
-            Self::Text(text) => write!(f, "{text}"),
-            Self::Id(name, number) => write!(f, "{}{number}", id_letter(name)),
-            Self::List(items) => {
-                f.write_str("[")?;
-                separated(f, items.iter())?;
-                f.write_str("]")
+            Self::Text(text) => f.write_str(text),
+            Self::Id(name, number) => {
+                id_letter(name).try_for_each(|letter| f.write_char(letter))?;
+                write!(f, "{number}")
             }
-            Self::Map(pairs) => {
-                f.write_str("{")?;
-                separated(f, pairs.iter().map(|(key, value)| format!("{key}: {value}")))?;
-                f.write_str("}")
-            }
+            Self::List(items) => enclosed(f, ["[", "]"], items, |f, item| item.fmt(f)),
+            Self::Map(pairs) => enclosed(f, ["{", "}"], pairs, |f, (key, value)| {
+                key.fmt(f)?;
+                f.write_str(": ")?;
+                value.fmt(f)
+            }),
             Self::Struct(name, fields) => {
-                write!(f, "{name} {{ ")?;
-                separated(f, fields.iter().map(|(key, value)| format!("{key}: {value}")))?;
-                f.write_str(" }")
+                f.write_str(name)?;
+                enclosed(f, [" { ", " }"], fields, |f, (key, value)| {
+                    f.write_str(key)?;
+                    f.write_str(": ")?;
+                    value.fmt(f)
+                })
             }
-            Self::Variant(name, inner) => match &**inner {
-                Self::Null => f.write_str(name),
-                Self::Struct(..) => write!(f, "{inner}"),
-                Self::List(items) => {
-                    write!(f, "{name}(")?;
-                    separated(f, items.iter())?;
-                    f.write_str(")")
-                }
-                Self::Bool(_)
-                | Self::Int(_)
-                | Self::Text(_)
-                | Self::Id(..)
-                | Self::Map(_)
-                | Self::Variant(..) => write!(f, "{name}({inner})"),
-            },
+            Self::Variant(name, inner) => {
+                let items = match &**inner {
+                    Self::Null => return f.write_str(name),
+                    Self::Struct(..) => return inner.fmt(f),
+                    Self::List(items) => items,
+                    single => std::slice::from_ref(single),
+                };
+                f.write_str(name)?;
+                enclosed(f, ["(", ")"], items, |f, item| item.fmt(f))
+            }
         }
     }
 }
 
-fn separated<T: fmt::Display>(
+/// Writes the items between two brackets, with commas between them.
+fn enclosed<T>(
     f: &mut fmt::Formatter<'_>,
-    items: impl Iterator<Item = T>,
+    [opening, closing]: [&str; 2],
+    items: &[T],
+    write: impl Fn(&mut fmt::Formatter<'_>, &T) -> fmt::Result,
 ) -> fmt::Result {
-    for (position, item) in items.enumerate() {
-        if 0 < position {
+    f.write_str(opening)?;
+    for (position, item) in items.iter().enumerate() {
+        if position > 0 {
             f.write_str(", ")?;
         }
-        write!(f, "{item}")?;
+        write(f, item)?;
     }
-    Ok(())
+    f.write_str(closing)
 }
 
 /// The letter with which ids of this newtype print: the first letter of its name in lower case (`t` for `Term`).
-pub(crate) fn id_letter(name: &str) -> String {
-    name.chars().take(1).flat_map(char::to_lowercase).collect()
+fn id_letter(name: &str) -> impl Iterator<Item = char> {
+    name.chars().take(1).flat_map(char::to_lowercase)
 }
 
 impl Serialize for Value {
