@@ -76,12 +76,28 @@ impl<'a, P: Protocol> Words<'a, P> {
         if debug == empty || text == "-" && debug == "None" { debug } else { text }
     }
 
-    pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> EffectRow {
+    /// The outcomes of one event. The messages of a broadcast follow each other, and are put into words only once.
+    pub(crate) fn outcomes(&self, outcomes: &[Outcome<P>]) -> Vec<EffectRow> {
+        let mut rows = Vec::with_capacity(outcomes.len());
+        for alike in outcomes.chunk_by(have_same_message) {
+            let Outcome::Sent { payload, .. } = &alike[0] else {
+                rows.push(self.outcome(&alike[0]));
+                continue;
+            };
+            let label = self.of(Labelled::Message(payload));
+            for outcome in alike {
+                if let Outcome::Sent { message, passage, .. } = outcome {
+                    rows.push(sent(message.to, &label, passage));
+                }
+            }
+        }
+        rows
+    }
+
+    fn outcome(&self, outcome: &Outcome<P>) -> EffectRow {
         match outcome {
             Outcome::Sent { message, payload, passage, .. } => {
-                let (label, passage) =
-                    (self.of(Labelled::Message(payload)), passage_words(passage));
-                Send.with(format!("{} {label} ({passage})", message.to))
+                sent(message.to, &self.of(Labelled::Message(payload)), passage)
             }
             Outcome::Forged { message, truth } => {
                 let truth = self.of(Labelled::Message(truth));
@@ -151,6 +167,17 @@ impl<'a, P: Protocol> Words<'a, P> {
             Ending::HandedOver(None) => String::from("no longer here, ask another node"),
         }
     }
+}
+
+fn have_same_message<P: Protocol>(one: &Outcome<P>, other: &Outcome<P>) -> bool {
+    match (one, other) {
+        (Outcome::Sent { payload: one, .. }, Outcome::Sent { payload: other, .. }) => one == other,
+        _ => false,
+    }
+}
+
+fn sent(to: NodeId, label: &str, passage: &Passage) -> EffectRow {
+    Send.with(format!("{to} {label} ({})", passage_words(passage)))
 }
 
 fn passage_words(passage: &Passage) -> String {

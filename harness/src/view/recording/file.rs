@@ -23,8 +23,8 @@ const MARK_SIZE: usize = 16;
 pub(super) const PLAIN: &[u8] = b"{\"orrery_recording\"";
 /// The largest size of the first line of a recording in an earlier format.
 const FIRST_LINE_MAX: u64 = 1 << 16;
-/// Zstd's default level, which is twice as fast as the levels that save another tenth.
-const LEVEL: i32 = 3;
+/// Zstd's lowest usual level. Lines repeat the lines just before them, so its default level is slower and saves nothing.
+const LEVEL: i32 = 1;
 
 /// Writes all lines of a run to `path` as they are produced, and returns the report from the last one. The file appears
 /// complete or not at all. Until then it is named `path` followed by the process number and `.tmp`. Ctrl-C removes

@@ -23,7 +23,7 @@ use super::{FORMAT, Source, engine};
 const VIEW_SPACING: usize = 1 << 17;
 /// The lines between two complete worlds have at least this many times the size of the first one. So the file does not
 /// grow with the square of the run, however large the world becomes.
-const VIEW_SHARE: usize = 4;
+const VIEW_SHARE: usize = 8;
 
 /// One line of a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]

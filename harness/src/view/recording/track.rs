@@ -251,9 +251,20 @@ impl Tracker {
             self.in_flight.pop_front();
             change.gone.push(0);
         }
+        let mut previous = None;
         for (at, address, message) in sent {
             let place = self.in_flight.partition_point(|(due, ..)| *due <= at);
-            change.new.push((place, flight(address, message, Some(at))));
+            let line = match change.new.last() {
+                // The message of a broadcast is put into words only once.
+                Some((_, last)) if previous == Some(message) => FlightLine {
+                    message: Text(address),
+                    arrives: Some(at.as_nanos()),
+                    ..last.clone()
+                },
+                _ => flight(address, message, Some(at)),
+            };
+            previous = Some(message);
+            change.new.push((place, line));
             self.in_flight.insert(place, (at, address, message.clone()));
         }
         (change != FlightsChange::default()).then_some(change)

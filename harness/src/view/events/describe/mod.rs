@@ -186,7 +186,7 @@ pub(crate) fn row_in<N: Node>(
         title: String::new(),
         timer: None,
         payload: None,
-        effects: step.outcomes.iter().map(|outcome| words.outcome(outcome)).collect(),
+        effects: words.outcomes(&step.outcomes),
         sent: step.outcomes.iter().filter_map(sent).collect(),
         notes: step.notes.iter().map(|note| words.note(note)).collect(),
         new_role: told.new_role.map(String::from),
