@@ -24,25 +24,15 @@ impl fmt::Debug for ReplicaId {
     }
 }
 
-/// Serializes as it prints: `n1'0`.
 impl Serialize for ReplicaId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self.short() {
-            Some(text) if !serializer.is_human_readable() => serializer.serialize_bytes(&text),
-            _ => serializer.collect_str(&format_args!("{self:?}")),
-        }
-    }
-}
-
-impl ReplicaId {
-    /// Its text, if both numbers have one digit. Digests and sizes treat bytes like text, and a message can have hundreds of
-    /// names, so formatting them would take most of a run.
+    /// For people `n1'0`; for a digest and for the size of a message its two numbers.
     #[inline]
-    const fn short(self) -> Option<[u8; 4]> {
-        if 9 < self.node.0 || 9 < self.incarnation {
-            return None;
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.collect_str(&format_args!("{self:?}"))
+        } else {
+            (self.node.0, self.incarnation).serialize(serializer)
         }
-        Some([b'n', b'0' + self.node.0 as u8, b'\'', b'0' + self.incarnation as u8])
     }
 }
 
@@ -91,22 +81,14 @@ impl fmt::Debug for Dot {
     }
 }
 
-/// Serializes as it prints: `n1'0.7`.
 impl Serialize for Dot {
+    /// For people `n1'0.7`; for a digest and for the size of a message its numbers.
     #[inline]
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let short = if serializer.is_human_readable() { None } else { self.replica.short() };
-        match (short, self.number) {
-            (Some(replica), number @ ..100) => {
-                // The text is made in one word, because a wide load right after narrower stores would stall.
-                let (digits, length) =
-                    if number < 10 { (number, 6) } else { ((number / 10) | (number % 10) << 8, 7) };
-                let text = u64::from(u32::from_le_bytes(replica))
-                    | u64::from_le_bytes(*b"\0\0\0\0.00\0")
-                    | digits << 40;
-                serializer.serialize_bytes(&text.to_le_bytes()[..length])
-            }
-            _ => serializer.collect_str(&format_args!("{self:?}")),
+        if serializer.is_human_readable() {
+            serializer.collect_str(&format_args!("{self:?}"))
+        } else {
+            (self.replica, self.number).serialize(serializer)
         }
     }
 }

@@ -85,10 +85,14 @@ impl fmt::Debug for ElementId {
     }
 }
 
-/// As it prints.
 impl Serialize for ElementId {
+    /// For people as it prints; for a digest and for the size of a message its numbers.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&format_args!("{self:?}"))
+        if serializer.is_human_readable() {
+            serializer.collect_str(&format_args!("{self:?}"))
+        } else {
+            (self.clock, self.replica).serialize(serializer)
+        }
     }
 }
 
