@@ -193,9 +193,11 @@ function header() {
   const anchors = links.map(
     ([text, path]) => `<a style="color:var(--links)" href="{{ path_to_root }}../${path}">${text}</a>`,
   );
-  // The layer lies above the area in which mdBook waits for the mouse to show its menu.
-  const style = "position:relative;z-index:102;display:flex;flex-wrap:wrap;gap:0 1.5em;padding:0.6em 0";
-  return `<nav aria-label="Site" style="${style};font-size:1.6rem">${anchors.join("")}</nav>`;
+  // mdBook pulls the page up by the height of its menu, for an area that follows this row and waits for the mouse.
+  // So the row moves down by that height, into the area, and lies above it.
+  const place = "position:relative;z-index:102;top:var(--menu-bar-height)";
+  const layout = "display:flex;flex-wrap:wrap;gap:0 1.5em;padding:0.6em 0;font-size:1.6rem";
+  return `<nav aria-label="Site" style="${place};${layout}">${anchors.join("")}</nav>`;
 }
 
 /**
