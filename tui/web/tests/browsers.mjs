@@ -1,6 +1,9 @@
-// Starts the installed browser that TESTED_BROWSER names, and touches its screen.
+// Starts the installed browser that TESTED_BROWSER names, touches its screen, and reads its downloads.
 
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { chromium, firefox } from "playwright-core";
 
 export const isFirefox = process.env.TESTED_BROWSER === "firefox";
@@ -96,4 +99,23 @@ export async function touch(page, ...points) {
   for (const point of rest) await session.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [point] });
   await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
   await session.detach();
+}
+
+/** Clicks on an element that downloads a file, and returns the bytes of that file. */
+export async function download(page, selector) {
+  if (!isFirefox) {
+    const [started] = await Promise.all([page.waitForEvent("download"), page.click(selector)]);
+    return readFileSync(await started.path());
+  }
+  // In this channel, Playwright does not report a file that the page itself has made. So look into the browser's folder.
+  const folder = page._connection.toImpl(page.context().browser()).options.downloadsPath;
+  const earlier = readdirSync(folder);
+  await page.click(selector);
+  for (let seconds = 0; seconds < 60; seconds++) {
+    await page.waitForTimeout(1000);
+    // Firefox reserves the name with an empty file, and writes into a second file, which ends with `.part`.
+    const name = readdirSync(folder).find((name) => !earlier.includes(name) && !name.endsWith(".part"));
+    if (name && statSync(join(folder, name)).size > 0) return readFileSync(join(folder, name));
+  }
+  assert.fail(`${selector} downloads nothing`);
 }

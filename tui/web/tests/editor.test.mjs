@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { download } from "./browsers.mjs";
 import { assertAccessible, echo, enter, orrery, STILL, scratch, shows, site, tested, visit } from "./support.mjs";
 
 test("a student fails, debugs, earns the points of echo, and hands in", async (t) => {
@@ -22,12 +23,13 @@ test("a student fails, debugs, earns the points of echo, and hands in", async (t
 
   await page.reload();
   await shows(page, ".cm-content", "str(uuid4())");
-  const [download] = await Promise.all([page.waitForEvent("download"), page.click("#hand-in")]);
+  const handIn = await download(page, "#hand-in");
   orrery("course", "new", ".", "echo");
-  await download.saveAs(join(scratch, "submissions/echo/student.zip"));
+  mkdirSync(join(scratch, "submissions/echo"), { recursive: true });
+  writeFileSync(join(scratch, "submissions/echo/student.zip"), handIn);
   const marks = JSON.parse(orrery("grade", "submissions", "--json", "--allow-unisolated"));
   assert.equal(marks.students[0].total, 100);
-  assert.match(readFileSync(await download.path(), "latin1"), /\[hints\]\nunique = 1/);
+  assert.match(handIn.toString("latin1"), /\[hints\]\nunique = 1/);
 });
 
 test("mistakes in Python are shown at their line", async (t) => {

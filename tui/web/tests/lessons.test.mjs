@@ -115,6 +115,17 @@ test("a shared lesson opens the same moment with its faults, and takes no questi
   assert.equal(await friend.inputValue("#scrubber"), await page.inputValue("#scrubber"));
 });
 
+test("the answers that release 0.2.0 has stored are found", async (t) => {
+  const page = await visit(t, LESSON);
+  const stored = '{"replies":[null,{"node":1},{"choice":1},null,null],"hints":0,"solution":null}';
+  await page.evaluate((text) => localStorage.setItem("orrery/lesson/1/raft/first-election", text), stored);
+  await page.reload();
+  await click(page, "Continue");
+  await shows(page, ".result", "Not “n1”");
+  await click(page, "Continue");
+  await shows(page, ".result", "Right: three votes");
+});
+
 test("a lesson opens with damaged storage, and offers a way out of a damaged link", async (t) => {
   const page = await visit(t, LESSON);
   for (const text of [

@@ -73,7 +73,12 @@ test("a first visit plays Raft, and elects again after a crash", async (t) => {
 test("a lecture needs only the keyboard", async (t) => {
   const page = await visit(t, "", STILL);
   const use = async (selector, key = "Enter") => {
-    await pressUntil(page, "Tab", `${selector}:focus`);
+    // Behind the last element, Firefox gives the focus to its own toolbar. So go back to an element that is above.
+    const target = page.locator(selector).first();
+    const isAbove = await target.evaluate((element) =>
+      Boolean(document.activeElement.compareDocumentPosition(element) & Node.DOCUMENT_POSITION_PRECEDING),
+    );
+    await pressUntil(page, isAbove ? "Shift+Tab" : "Tab", `${selector}:focus`);
     await page.keyboard.press(key);
   };
   await pressUntil(page, "PageDown", ".leader");

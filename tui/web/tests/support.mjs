@@ -23,6 +23,7 @@ const TYPES = {
   ".js": "text/javascript",
   ".mjs": "text/javascript",
   ".svg": "image/svg+xml",
+  ".wasm": "application/wasm",
 };
 /** The site is not at the root of its server, and the server sends no special headers. */
 const BASE = "/course/lab/";
@@ -41,6 +42,8 @@ const server = createServer((request, response) => {
   const path = new URL(request.url, site).pathname.slice(BASE.length) || "index.html";
   try {
     const bytes = readFileSync(join(folder, path));
+    // A refusal has the type too. Otherwise Firefox would report the type of a worker as an error of the page.
+    response.setHeader("content-type", TYPES[extname(path)] ?? "application/octet-stream");
     if (failing.get(path) === "refused") return response.writeHead(UNAVAILABLE).end();
     if (failing.get(path) === "cut") {
       return response
@@ -48,8 +51,7 @@ const server = createServer((request, response) => {
         .write(bytes.subarray(0, 99), () => response.destroy());
     }
     sent.set(path, () => gzipSync(bytes).length);
-    const type = path.endsWith(".wasm") ? "application/wasm" : TYPES[extname(path)];
-    response.writeHead(200, { "content-type": type ?? "application/octet-stream" }).end(bytes);
+    response.end(bytes);
   } catch {
     response.writeHead(404).end();
   }
