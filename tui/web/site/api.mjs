@@ -14,6 +14,7 @@ export const PAGE_OF_SOURCE = new Map([
   ["sim/src/nodes/figure.rs", "orrery/sim/figure/index.html"],
   ["sim/src/nodes/foreign.rs", "orrery/sim/foreign/index.html"],
   ["sim/src/nodes/node.rs", "orrery/node/trait.Node.html"],
+  ["tui/src/lib.rs", "orrery/index.html"],
 ]);
 const LEFT_OUT = ["src", "src-files.js", ".lock"];
 /** What dependencies implement for every type. It would be most of each page. */
