@@ -1,6 +1,7 @@
 //! `orrery lesson`: shows lessons in the terminal or as text, and checks solutions.
 
 use orrery_scenarios::lesson::{Attempt, FAMILIES, Lesson, Prepared};
+use orrery_sim::text::plural;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -73,8 +74,10 @@ fn check(
 ) -> Result<(Exit, Json), CliError> {
     prepared.check_task(&cli.registry, &cli.catalogue)?;
     prepared.check_points()?;
-    let (steps, is_solvable) = (prepared.stops.len(), prepared.is_solvable_at_start());
-    output.line(format!("{name}: {steps} steps have their places, and the task can be done"))?;
+    let steps = prepared.stops.len();
+    let is_solvable = prepared.is_solvable_at_start();
+    let counted = plural(steps as u64, "step");
+    output.line(format!("{name}: the run has a place for {counted}, and the task can be done"))?;
     if !is_solvable {
         let start = prepared.task_start();
         output.line(format!(

@@ -31,7 +31,7 @@ pub fn arrival(message: MessageAddress, label: &str, arrival: Arrival) -> String
     match arrival {
         Arrival::Handled => format!("{to} receives from {from}: {label}"),
         Arrival::Down => format!("{to} is down, so it misses {from}'s {label}"),
-        Arrival::CutOff => format!("{to} is cut off, so it misses {from}'s {label}"),
+        Arrival::CutOff => format!("{to} cannot hear {from}, so it misses {label}"),
         Arrival::Damaged => format!("{to} discards a damaged message from {from}"),
         Arrival::Waits | Arrival::Clogged => format!("{to} cannot yet take {from}'s {label}"),
     }
