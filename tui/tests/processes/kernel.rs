@@ -25,6 +25,13 @@ fn recordings_of_earlier_kernels_open_without_a_note() {
     folder.run("orrery run linux-devices.toml --set stop_at=1s", 0, &[]);
 }
 
+#[test]
+#[ignore = "needs tracing"]
+fn a_server_that_release_0_2_0_has_written_runs() {
+    let folder = Folder::new("kernel-server", "tui/tests/released/0.2.0/linux");
+    folder.run("orrery run scenario.toml", 0, &["linearizable"]);
+}
+
 /// Release 0.1.8 has saved these, under the `kernel_revision` in their names.
 #[test]
 #[ignore = "needs tracing"]

@@ -92,6 +92,18 @@ fn a_failure_is_shrunk_and_reproduced_and_the_lab_stays_as_it_is() {
 
 #[test]
 #[ignore = "needs Go"]
+fn the_failing_run_that_release_0_2_0_has_saved_still_fails() {
+    let folder = lab("lab-released");
+    edit(&folder, "raft/raft.go", "choice: -1", "choice: -1, mistake: commitsAlone");
+    let saved = std::fs::read_to_string(format!("{ROOT}/tui/tests/released/0.2.0/go-lab.toml"));
+    // The file names the folder of the lab, which is now the one that the program runs in.
+    folder
+        .write("lab/src/state/orrery/lab/log.toml", &saved.unwrap().replace("/tmp/lab/raft", "."));
+    folder.run("orrery run lab/src/state/orrery/lab/log.toml", 1, &["it is missing on n2, n3"]);
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn the_layout_since_2025_builds_without_its_tester() {
     let folder = lab("lab-2025");
     edit(&folder, "go.mod", "go 1.21", "go 1.21\nrequire absent.example/it v1.0.0");

@@ -2,6 +2,7 @@
 //!
 //! The files in this folder are never regenerated or edited. Each release adds a folder with one file of each kind.
 
+mod property;
 mod recordings;
 mod tokens;
 
@@ -19,6 +20,9 @@ use orrery_sim::plan::Item;
 use serde_json::Value as Json;
 
 use crate::support::{self, Folder, assert_code, assert_refused, err, out, scratch};
+
+/// The releases that have a folder here.
+const RELEASES: [&str; 2] = ["0.1.8", "0.2.0"];
 
 fn folder() -> Folder {
     Folder::at(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released"))
@@ -127,60 +131,71 @@ fn a_run_is_found_as_the_debugger_left_it() {
     assert_eq!(model.watches.stops.len(), 2);
 }
 
-/// A copy of the files of release 0.1.8, which commands may change.
-fn files_of_0_1_8() -> Folder {
+/// A copy of the files of a release, which commands may change.
+fn files_of(release: &str) -> Folder {
     let copy = Folder::private();
     let mut command = copy.sh();
-    command.args(["-c", r#"cp -R "$0"/. ."#]).arg(folder().join("0.1.8"));
+    command.args(["-c", r#"cp -R "$0"/. ."#]).arg(folder().join(release));
     assert!(command.status().unwrap().success());
     copy
 }
 
 #[test]
-fn scenarios_plans_lessons_and_failures_of_0_1_8_run() {
-    let files = files_of_0_1_8();
-    for command in ["run long.toml", "run short.toml", "lesson lesson.toml --check"] {
-        assert_code(&files.typed(command), 0, command);
+fn scenarios_plans_lessons_and_failures_of_each_release_run() {
+    for files in RELEASES.map(files_of) {
+        for command in ["run long.toml", "run short.toml", "lesson lesson.toml --check"] {
+            assert_code(&files.typed(command), 0, command);
+        }
+        assert!(out(&files.typed("export jsonl play.plan.toml")).contains(r#""crash n1""#));
+        let failure = out(&files.typed("run saved-failure.toml"));
+        assert!(failure.starts_with("fail  Leader Completeness"), "{failure}");
     }
-    assert_code(&files.typed("run adaptive.toml"), 3, "a file without clients");
-    assert!(out(&files.typed("export jsonl play.plan.toml")).contains(r#""crash n1""#));
-    let failure = out(&files.typed("run saved-failure.toml"));
-    assert!(failure.starts_with("fail  Leader Completeness"), "{failure}");
+    assert_code(&files_of("0.1.8").typed("run adaptive.toml"), 3, "a file without clients");
 }
 
 #[test]
-fn a_sweep_and_a_hunt_of_0_1_8_go_on() {
-    let files = files_of_0_1_8();
+fn a_sweep_and_a_hunt_of_each_release_go_on() {
     let sweep =
         |shard, file| format!("sweep short.toml --seeds 0..4 --shard {shard} --progress {file}");
-    let resumed = err(&files.typed(&sweep("1/2", "short.sweep")));
-    assert!(resumed.contains("has 2 of 2 runs"), "{resumed}");
-    files.typed(&sweep("2/2", "second.sweep"));
-    let merged = support::printed(&files.typed("merge short.sweep second.sweep"), 0);
-    assert!(merged.contains("4 runs"), "{merged}");
+    for files in RELEASES.map(files_of) {
+        let resumed = err(&files.typed(&sweep("1/2", "short.sweep")));
+        assert!(resumed.contains("has 2 of 2 runs"), "{resumed}");
+        files.typed(&sweep("2/2", "second.sweep"));
+        let merged = support::printed(&files.typed("merge short.sweep second.sweep"), 0);
+        assert!(merged.contains("4 runs"), "{merged}");
 
-    let hunt = "hunt short.toml --events 3000 --progress short.hunt";
-    let resumed = err(&files.typed(hunt));
-    assert!(resumed.contains("short.hunt has "), "{resumed}");
-    files.write("short.toml", &files.read("short.toml").replace("nodes = 3", "nodes = 5"));
-    assert_refused(&files.typed(hunt), "belongs to a hunt with other scenarios");
-    assert_code(&files.typed(&sweep("1/2", "short.sweep")), 2, "the sweep of another scenario");
+        let hunt = "hunt short.toml --events 3000 --progress short.hunt";
+        let resumed = err(&files.typed(hunt));
+        assert!(resumed.contains("short.hunt has "), "{resumed}");
+        files.write("short.toml", &files.read("short.toml").replace("nodes = 3", "nodes = 5"));
+        assert_refused(&files.typed(hunt), "belongs to a hunt with other scenarios");
+        assert_code(&files.typed(&sweep("1/2", "short.sweep")), 2, "the sweep of another scenario");
+    }
 }
 
 #[test]
-fn a_cluster_of_0_1_8_is_merged() {
-    let merged = support::printed(&files_of_0_1_8().typed("merge cluster"), 0);
-    assert!(merged.contains("213 events") && merged.contains("linearizable"), "{merged}");
+fn a_cluster_of_each_release_is_merged() {
+    for (release, events) in [("0.1.8", "213 events"), ("0.2.0", "316 events")] {
+        let merged = support::printed(&files_of(release).typed("merge cluster"), 0);
+        assert!(merged.contains(events) && merged.contains("linearizable"), "{merged}");
+    }
 }
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_course_of_0_1_8_is_graded_again_and_its_working_folder_is_tested() {
-    let files = files_of_0_1_8();
-    let course = Folder::at(files.join("course"));
-    assert_code(&course.typed("grade submissions --allow-unisolated"), 0, "grade");
-    let marks = course.read("marks/marks.csv");
-    assert!(marks.contains("ada,10,100"), "{marks}");
-    let tested = support::printed(&Folder::at(course.join("work")).typed("test"), 0);
-    assert!(tested.contains("10 of 10"), "{tested}");
+fn a_course_of_each_release_is_graded_again_and_its_working_folder_is_tested() {
+    for files in RELEASES.map(files_of) {
+        let course = Folder::at(files.join("course"));
+        assert_code(&course.typed("grade submissions --allow-unisolated"), 0, "grade");
+        let marks = course.read("marks/marks.csv");
+        assert!(marks.contains("ada,10,100"), "{marks}");
+        let tested = support::printed(&Folder::at(course.join("work")).typed("test"), 0);
+        assert!(tested.contains("10 of 10"), "{tested}");
+    }
+}
+
+#[test]
+fn groups_of_0_2_0_run() {
+    let report = support::printed(&files_of("0.2.0").typed("run groups/scenario.toml"), 0);
+    assert!(report.contains("coordinator"), "{report}");
 }

@@ -10,7 +10,7 @@ use orrery_scenarios::registry;
 use orrery_sim::plan::ActionKind;
 use serde_json::Value as Json;
 
-use super::{folder, printed};
+use super::{RELEASES, folder, printed};
 use crate::support::Folder;
 
 /// A run of Raft that violates Leader Completeness.
@@ -39,8 +39,8 @@ fn assert_whole_and_the_same(recordings: &[PathBuf]) {
 }
 
 #[test]
-fn the_recordings_of_0_1_8_open_whole_and_are_the_same_runs() {
-    assert_whole_and_the_same(&recordings_in(&["0.1.8"]));
+fn the_recordings_of_each_release_open_whole_and_are_the_same_runs() {
+    assert_whole_and_the_same(&recordings_in(&RELEASES));
 }
 
 #[test]

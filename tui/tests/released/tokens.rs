@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::{files_of_0_1_8, folder};
+use super::{files_of, folder};
 use crate::support::{Folder, assert_refused, err};
 
 /// The quick tests try one token in so many.
@@ -42,7 +42,7 @@ fn the_tokens_of_drawn_commands_run_with_one_note() {
 
 #[test]
 fn the_token_of_a_file_holds_until_its_user_changes_that_file() {
-    let files = files_of_0_1_8();
+    let files = files_of("0.1.8");
     for token in
         ["short.toml@1~e74792e7", "adaptive.toml@1~c0f002e7", "three-phase.toml@1~574d72e9"]
     {

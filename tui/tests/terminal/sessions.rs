@@ -147,12 +147,15 @@ fn ctrl_c_ends_a_debugger_that_is_stuck() {
 
 #[test]
 fn a_session_that_an_earlier_release_has_saved_is_found() {
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/0.1.8");
-    let mut terminal =
-        shell(&format!(r#"cd '{stored}' && cp -R state "$XDG_STATE_HOME" && "$0" tui short.toml"#));
-    terminal.wait_for("as you left it");
-    terminal.press("q");
-    assert_eq!(terminal.closed(), 0);
+    for release in ["0.1.8", "0.2.0"] {
+        let stored = format!("{}/tests/released/{release}", env!("CARGO_MANIFEST_DIR"));
+        let mut terminal = shell(&format!(
+            r#"cd '{stored}' && cp -R state "$XDG_STATE_HOME" && "$0" tui short.toml"#
+        ));
+        terminal.wait_for("as you left it");
+        terminal.press("q");
+        assert_eq!(terminal.closed(), 0);
+    }
 }
 
 #[test]
