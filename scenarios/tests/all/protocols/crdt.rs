@@ -1,12 +1,12 @@
 //! The laws of join semilattices, for states that result from any updates and merges at three replicas. Also, a state
 //! must equal the meaning of its updates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_protocols::crdt::{
     Dot, ElementId, Kind, Made, ReplicaId, State, Update, Value, Versions, meaning,
 };
-use orrery_sim::NodeId;
+use orrery_sim::{Digest, NodeId};
 use proptest::prelude::*;
 
 const KINDS: [Kind; 8] = [
@@ -203,17 +203,15 @@ fn a_version_vector_has_all_before_what_it_has() {
 }
 
 #[test]
-fn a_name_has_the_digest_and_the_size_of_its_text() {
-    use orrery_sim::{Digest, measure::size_of};
+fn a_name_is_text_for_people_and_has_a_digest_of_its_own() {
+    let mut digests = BTreeSet::new();
     for (node, incarnation) in [(1, 0), (9, 9), (10, 0), (1, 10)] {
         let replica = ReplicaId { node: NodeId(node), incarnation };
         for number in [1, 9, 10, 99, 100, 300] {
-            let names = (replica, Dot { replica, number });
-            let texts = (format!("{:?}", names.0), format!("{:?}", names.1));
-            assert_eq!(
-                (Digest::of(&names), size_of(&names)),
-                (Digest::of(&texts), size_of(&texts))
-            );
+            let dot = Dot { replica, number };
+            let text = format!("n{node}'{incarnation}.{number}");
+            assert_eq!(serde_json::to_value(dot).unwrap(), text);
+            assert!(digests.insert(Digest::of(&dot).unwrap().bits()), "{text}");
         }
     }
 }
