@@ -34,6 +34,7 @@ test("orrery web opens a run at its violation, and has the manual", async (t) =>
 test("the manual leads to the API documentation, whose search finds a method with its example", async (t) => {
   const address = await served(t, "raft");
   const page = await visit(t, new URL("manual/", address).href);
+  await page.click('.chapter a[href$="docs/README.html"]');
   await page.click('main a[href$="api/orrery/index.html"]');
   await shows(page, "main h1", "Crate orrery");
   await page.goto(new URL("api/orrery/index.html?search=after_heal", address).href);
