@@ -13,11 +13,12 @@ use super::{bases, overrides, story};
 use crate::support::{case, load, seed_count};
 
 /// The reasons for which drawn faults are rightly refused.
-const CONTRADICTIONS: [&str; 4] = [
+const CONTRADICTIONS: [&str; 5] = [
     "no node has crashed yet",
     "cuts nothing",
     "finds no node that is down",
     "so it cannot restart",
+    "and this restart is at",
 ];
 
 /// What a sentence says about the nodes, as a condition.
