@@ -67,6 +67,21 @@ in_evidence() {
   cargo "$1" --locked --manifest-path evidence/Cargo.toml --target-dir "$target" "${@:2}"
 }
 
+# Prints the names of the tests that take too long for `.ci/run`.
+long_tests() {
+  grep -v '^#' .ci/long-tests.txt
+}
+
+# Runs those tests. A name that no test has any more is an error, so that the list stays true.
+run_long_tests() {
+  local names name
+  mapfile -t names < <(long_tests)
+  cargo thorough --no-fail-fast -- --exact "${names[@]}" | tee "$results/long-tests.out"
+  for name in "${names[@]}"; do
+    grep -q "^test $name " "$results/long-tests.out" || { echo "there is no test $name: correct .ci/long-tests.txt"; exit 1; }
+  done
+}
+
 # `install_from_conda FOLDER PROGRAM PACKAGE` installs a package into a folder below `target`, unless the program is there.
 install_from_conda() {
   [ -x "$target/$1/bin/$2" ] || micromamba create --quiet --yes --prefix "$target/$1" --channel conda-forge "$3"
