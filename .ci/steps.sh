@@ -72,13 +72,16 @@ long_tests() {
   grep -v '^#' .ci/long-tests.txt
 }
 
-# Runs those tests. A name that no test has any more is an error, so that the list stays true.
+# Runs the long tests. Each of them must pass: cargo itself would accept a name that no test has, or a test that stays ignored.
 run_long_tests() {
   local names name
   mapfile -t names < <(long_tests)
   cargo thorough --no-fail-fast -- --exact "${names[@]}" | tee "$results/long-tests.out"
   for name in "${names[@]}"; do
-    grep -q "^test $name " "$results/long-tests.out" || { echo "there is no test $name: correct .ci/long-tests.txt"; exit 1; }
+    if ! grep -q "^test $name .* ok$" "$results/long-tests.out"; then
+      echo "the test $name has not run: give it what it needs, or correct its name in .ci/long-tests.txt"
+      exit 1
+    fi
   done
 }
 

@@ -18,6 +18,7 @@ const CONTRADICTIONS: [&str; 5] = [
     "cuts nothing",
     "finds no node that is down",
     "so it cannot restart",
+    // As in `--crash n4@0ms..915ms --restart n4@914ms`, which gives one crash two ends.
     "and this restart is at",
 ];
 
