@@ -8,7 +8,7 @@ use crate::SavedRun;
 use crate::grading::marks::{BY_HAND, Cell, Item, Mark, Score};
 use crate::grading::{Marks, Unit};
 
-const IN_FOLDER: &str = "To reproduce a run, use its command in the assignment's folder beside this page. That folder has the code and the tests that were graded.";
+const IN_FOLDER: &str = "If a test has failed, the assignment's folder beside this page has the code and the tests that were graded. To reproduce a run, use its command in that folder.";
 const IN_WORKING_FOLDER: &str = "To reproduce a run, go to your working folder, with the code that you handed in. `orrery test --all` writes the files of the failing runs there. Then use the run's command.";
 
 /// The page with all assignments.
