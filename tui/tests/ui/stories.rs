@@ -108,6 +108,22 @@ fn a_request_that_was_kept_back_arrives_late() {
 }
 
 #[test]
+fn a_message_that_a_fault_has_kept_in_the_network_arrives_late() {
+    let fire = r#"{ at = "1ms", fire = { node = "n1", timer = "Election" } }"#;
+    let clog = r#"{ name = "slow", at = "0s", clog = { from = "n1", to = "n2" } }"#;
+    let hold = r#"{ name = "slow", at = "0s", hold = { from = "n1", to = "n2" } }"#;
+    let heal = r#"{ at = "50ms", heal = "slow" }"#;
+    let release = r#"{ at = "50ms", release = "slow" }"#;
+    let calm = r#"{ at = "50ms", calm = true }"#;
+    for (fault, repair) in [(clog, heal), (hold, release), (clog, calm)] {
+        let story = story(2, &[fault, fire, repair]);
+        line(&story, &["0.050s", "RequestVote", "[sent in #"]);
+    }
+    let without_fault = story(2, &[fire]);
+    assert!(!without_fault.contains("[sent in"), "{without_fault}");
+}
+
+#[test]
 fn a_snapshot_is_shown_where_it_is_taken_and_where_it_arrives() {
     let story =
         story(3, &[r#"{ at = "0s", crash = "n3" }"#, PUT, r#"{ at = "500ms", restart = "n3" }"#]);

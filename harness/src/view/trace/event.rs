@@ -70,6 +70,8 @@ pub(super) struct Event {
     pub sender: Option<u64>,
     /// Whether a later message of its link, or a later attempt, came first.
     pub is_overtaken: bool,
+    /// Whether a clog or a hold has kept its message in the network.
+    pub was_held: bool,
     /// Whether its message answers a request of its node.
     pub is_reply: bool,
     pub duplicate_of: Option<u64>,

@@ -209,6 +209,7 @@ impl Trace {
         let event = &mut self.events[step.number as usize - 1];
         event.sender = Some(message.made);
         event.is_reply = is_reply;
+        event.was_held = message.delay.is_some_and(|delay| delay.fate == Fate::Held);
         if matches!(step.event, step::Event::Arrive { arrival: Arrival::Handled, .. }) {
             let newest = self.newest.entry((address.from, address.to)).or_default();
             *newest = address.number.max(*newest);

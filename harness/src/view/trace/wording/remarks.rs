@@ -137,7 +137,10 @@ impl Writer<'_> {
         let is_overtaken = event.is_overtaken && !self.kind.is_traced;
         let is_forgotten = self.kind.is_episode
             && self.selection.shown.range(sender..event.number).count() > MAX_REMEMBERED_EVENTS;
+        // In an episode, every message is held until the plan delivers it.
+        let was_held = event.was_held && !self.kind.is_episode;
         is_overtaken
+            || was_held
             || is_forgotten
             || self.has_moved_on(from, sender, event.number)
             || self.has_moved_on(to, sender, event.number)
