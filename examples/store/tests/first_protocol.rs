@@ -96,3 +96,17 @@ fn the_commands_work_on_the_test() {
         assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
     }
 }
+
+/// Step 5 of the page saves this file. Its property is in the `#[test]`, and the command line has only those of `test()`.
+#[test]
+fn a_failure_of_a_property_that_the_command_line_lacks_leads_to_its_test() {
+    let output = Command::new(env!("CARGO_BIN_EXE_store"))
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .args(["run", "tests/all_know_the_same.toml"])
+        .output()
+        .unwrap();
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(3), "{printed}");
+    assert!(printed.contains("ORRERY_TUI=1 cargo test NAME"), "{printed}");
+    assert!(!printed.contains(" hunt "), "{printed}");
+}

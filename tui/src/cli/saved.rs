@@ -84,7 +84,9 @@ impl Resolved {
     pub(super) fn fit_remark(&self) -> Option<String> {
         const CHANGED: &str = "the run has changed since this failure was saved";
         let fit = self.fit.as_ref()?;
-        let rule = self.scenario.saved_failure().map_or("", |saved| saved.rule());
+        let saved = self.scenario.saved_failure();
+        let rule = saved.map_or("", |saved| saved.rule());
+        let is_of_property_test = saved.is_some_and(|saved| saved.is_of_property_test());
         let search = self.search_command();
         Some(match fit {
             Fit::Same => return None,
@@ -98,6 +100,10 @@ impl Resolved {
             ),
             Fit::StoryDiffers(how) => format!(
                 "{CHANGED}: {how}. The file has no table `[saved]`, so its plan runs as written and may miss the bug. To search for it: {search}"
+            ),
+            // A hunt of this command line would lack the same properties.
+            Fit::DoesNotFit(_) if is_of_property_test => format!(
+                "this run does not show whether `{rule}` holds. A property test has saved it, and may have properties that this command line lacks. To open the run with them: ORRERY_TUI=1 cargo test NAME"
             ),
             _ => format!(
                 "this run does not show whether `{rule}` holds. To search for the bug: {search}"

@@ -247,6 +247,11 @@ impl SavedFailure {
         FailureKind::of(&self.found_by, &self.rule)
     }
 
+    /// Whether a property test has saved it. The properties of that test are code, so the file does not have them.
+    pub fn is_of_property_test(&self) -> bool {
+        self.test.is_some()
+    }
+
     /// Whether `finding` violates the same rule as the saved failure.
     pub(super) fn has_rule_of(&self, finding: &Failure) -> bool {
         is_same_rule(&self.found_by, &finding.found_by) && is_same_rule(&self.rule, &finding.rule)
