@@ -36,7 +36,7 @@ fn search<N: Testable>(test: PropertyTest<N>, seed: u64, events: u64) -> Option<
     let mut survey = Survey::default();
     survey.sweep("", case.clone());
     survey.visit("", &Case { seed: Survey::candidates(seed).next().unwrap(), ..case.clone() });
-    let search = Search::new(&*definition, &worlds).survey(survey);
+    let search = Search::new(definition, &worlds).survey(survey);
     let (coverage, found) =
         search.seed(seed).events(events).run(&mut |_| ControlFlow::Continue(())).unwrap();
     let rule = found.map(|found| found.failure().unwrap().rule.clone());
