@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use orrery_harness::Case;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::internal::{write_file, write_under_free_name};
-use orrery_harness::saved::Fit;
+use orrery_harness::saved::{Fit, SavedFailure};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{Fitted, Scenario, Token, write_case};
 
@@ -86,7 +86,7 @@ impl Resolved {
         let fit = self.fit.as_ref()?;
         let saved = self.scenario.saved_failure();
         let rule = saved.map_or("", |saved| saved.rule());
-        let is_of_property_test = saved.is_some_and(|saved| saved.is_of_property_test());
+        let is_of_property_test = saved.is_some_and(SavedFailure::is_of_property_test);
         let search = self.search_command();
         Some(match fit {
             Fit::Same => return None,
