@@ -38,11 +38,13 @@ impl Content {
     }
 
     /// The first offset from `start` on that is in no hole.
+    #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only `posix` calls it"))]
     pub(crate) fn next_data(&self, start: usize) -> Option<usize> {
         self.parts(start, self.length).next().map(|(offset, _)| offset)
     }
 
     /// The first offset from `start` on that is in a hole. The end of the file counts as one.
+    #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only `posix` calls it"))]
     pub(crate) fn next_hole(&self, start: usize) -> usize {
         let mut end = start;
         for (offset, part) in self.parts(start, self.length) {

@@ -30,6 +30,7 @@ impl RangeLock {
 }
 
 impl Kernel {
+    #[cfg_attr(not(target_os = "linux"), expect(dead_code, reason = "only `posix` calls it"))]
     pub(crate) fn range_lock(
         &mut self,
         fd: Fd,
