@@ -185,7 +185,7 @@ impl<'a> Sweep<'a> {
         self.results(token, statistic).map(|results| (results.report, results.distribution))
     }
 
-    /// Like [`run_counting`](Self::run_counting), with the results of the properties.
+    /// Like [`run`](Self::run), with the results of the properties. Also counts the runs that had each value of `statistic`.
     ///
     /// # Errors
     /// If the case cannot be run, or if the progress file cannot be written.

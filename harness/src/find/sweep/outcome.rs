@@ -23,7 +23,7 @@ pub(super) const FORMAT: u32 = 1;
 pub struct SweepHeader {
     /// The version of the format.
     pub orrery_sweep: u32,
-    /// The version of the engine. It changes only with [`RUNS_VERSION`] or the random streams.
+    /// The version of the engine. It changes only with `RUNS_VERSION` or the random streams.
     pub engine: String,
     /// The scenario's name, or the path of its file.
     pub scenario: String,
