@@ -50,7 +50,8 @@ fn tickets(syncs: bool) -> PropertyTest<Isolated<Tickets>> {
 
 #[test]
 fn the_right_program_passes_although_most_crashes_meet_unsynced_data() {
-    let probes = tickets(true).faults_for(secs(5)).run(0..5).probes;
+    // About two of three crashes do. A run has only some five crashes, so in a few runs the share can be below a half.
+    let probes = tickets(true).faults_for(secs(5)).run(0..50).probes;
     let unsynced =
         probes[kernel::UNSYNCED_KILL].times + probes[kernel::UNSYNCED_POWER_FAILURE].times;
     assert!(
