@@ -39,17 +39,14 @@ fn edits(shape: Shape, removes: Removes) -> impl Strategy<Value = Edit> {
 
 #[track_caller]
 fn converges(shape: Shape, removes: Removes, sends: Sends, order: Order) -> Test<Crdt> {
-    convergence(Setup { library: shape, sends, order }, edits(shape, removes))
+    convergence(Setup { library: shape, sends, order }, edits(shape, removes), &[])
 }
 
 /// Also compares the values with the model, and lets the library validate states.
 #[track_caller]
 fn is_right(shape: Shape, removes: Removes, sends: Sends, order: Order) -> Test<Crdt> {
-    let mut test = converges(shape, removes, sends, order);
-    for property in [NOTHING_LOST, NOTHING_RETURNS, VALID_STATES] {
-        test = without_error(test, property);
-    }
-    test
+    let errors = [NOTHING_LOST, NOTHING_RETURNS, VALID_STATES];
+    convergence(Setup { library: shape, sends, order }, edits(shape, removes), &errors)
 }
 
 #[test]

@@ -11,7 +11,7 @@ use orrery_harness::property::prelude::*;
 
 use document::{Document, EDITS, History, LOADS, MERGES, NONE_PENDING, SAVES, UPDATES, Undo, Use};
 use edits::{Edit, Parent, of_list, of_map, of_text, of_tree, parents};
-use replicas::{Order, Sends, Setup, Test, convergence, must_find, without_error};
+use replicas::{Order, Sends, Setup, Test, convergence, must_find};
 
 const EVENTS: u64 = 15_000;
 const FULL: Use = Use { history: History::Full, undo: Undo::Never };
@@ -23,10 +23,8 @@ fn documents(
     edits: impl Strategy<Value = Edit> + Send + Sync + 'static,
 ) -> Test<Document> {
     let setup = Setup { library: usage, sends: Sends::Both, order: Order::Any };
-    let mut test = convergence::<Document>(setup, edits);
-    for property in [EDITS, UPDATES, MERGES, SAVES, LOADS, NONE_PENDING] {
-        test = without_error(test, property);
-    }
+    let errors = [EDITS, UPDATES, MERGES, SAVES, LOADS, NONE_PENDING];
+    let test = convergence::<Document>(setup, edits, &errors);
     if usage.history == History::Full {
         return test;
     }
@@ -112,6 +110,6 @@ fn finds_that_undo_panics_after_loading() {
 fn finds_a_shallow_snapshot_that_is_taken_too_early() {
     let library = Use { history: History::SinceLatest, undo: Undo::Never };
     let setup = Setup { library, sends: Sends::Updates, order: Order::Any };
-    let test = convergence::<Document>(setup, of_map(Just(Parent::Root)));
-    must_find(without_error(test, UPDATES), UPDATES, EVENTS);
+    let test = convergence::<Document>(setup, of_map(Just(Parent::Root)), &[UPDATES]);
+    must_find(test, UPDATES, EVENTS);
 }

@@ -12,18 +12,25 @@ pub const SAME_AFTER_LOADING: &str = "a snapshot gives the value that was saved"
 pub type Test<L> = PropertyTest<Replayed<Replica<L>>>;
 
 /// Three replicas under all faults, and three clients that make these `edits`.
+///
+/// No replica may have one of these `errors`. They are checked first: a replica with a wrong value often also differs from the others,
+/// and its error says more than that difference.
 #[track_caller]
 pub fn convergence<L: Library>(
     setup: Setup<L::Config>,
     edits: impl Strategy<Value = L::Edit> + Send + Sync + 'static,
+    errors: &[&'static str],
 ) -> Test<L> {
-    let test = orrery_harness::sweep::<Replayed<Replica<L>>>(setup)
+    let mut test = orrery_harness::sweep::<Replayed<Replica<L>>>(setup)
         .nodes(3)
         .clients(3, edits)
         .faults(faults::all())
         .faults_for(secs(2))
-        .keep_going()
-        .always(SAME_VALUE, same_value);
+        .keep_going();
+    for property in errors {
+        test = without_error(test, property);
+    }
+    test = test.always(SAME_VALUE, same_value);
     with_coverage(without_error(test, SAME_AFTER_LOADING), setup.sends, setup.order)
 }
 
