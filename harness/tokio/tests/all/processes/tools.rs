@@ -50,7 +50,7 @@ fn tickets(syncs: bool) -> PropertyTest<Isolated<Tickets>> {
 
 #[test]
 fn the_right_program_passes_although_most_crashes_meet_unsynced_data() {
-    // About two of three crashes do. A run has only some five crashes, so in a few runs the share can be below a half.
+    // About two thirds of the crashes meet unsynced data. A run has about five crashes, so a small sample can fall below a half.
     let probes = tickets(true).faults_for(secs(5)).run(0..50).probes;
     let unsynced =
         probes[kernel::UNSYNCED_KILL].times + probes[kernel::UNSYNCED_POWER_FAILURE].times;
