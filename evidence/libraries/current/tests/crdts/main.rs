@@ -11,7 +11,7 @@ use orrery_harness::property::prelude::*;
 
 use model::{Edit, NOTHING_LOST, NOTHING_RETURNS};
 use replica::{Crdt, Shape, VALID_OPERATIONS, VALID_STATES};
-use replicas::{Order, SAME_VALUE, Sends, Setup, Test, convergence, must_find, without_error};
+use replicas::{Order, SAME_VALUE, Sends, Setup, Test, convergence, must_find};
 
 const EVENTS: u64 = 30_000;
 
@@ -51,8 +51,10 @@ fn is_right(shape: Shape, removes: Removes, sends: Sends, order: Order) -> Test<
 
 #[test]
 fn set() {
-    let test = is_right(Shape::Set, Removes::Members, Sends::Both, Order::Source);
-    without_error(test, VALID_OPERATIONS).converges(["value"], secs(5)).hunt(EVENTS);
+    let setup = Setup { library: Shape::Set, sends: Sends::Both, order: Order::Source };
+    let errors = [NOTHING_LOST, NOTHING_RETURNS, VALID_STATES, VALID_OPERATIONS];
+    let test = convergence::<Crdt>(setup, edits(setup.library, Removes::Members), &errors);
+    test.converges(["value"], secs(5)).hunt(EVENTS);
 }
 
 #[test]
@@ -110,6 +112,8 @@ fn finds_that_an_early_removal_is_forgotten() {
 
 #[test]
 fn finds_that_a_map_refuses_valid_operations() {
-    let test = converges(Shape::MapOfRegisters, Removes::Members, Sends::Updates, Order::Causal);
-    must_find(without_error(test, VALID_OPERATIONS), VALID_OPERATIONS, EVENTS);
+    let setup =
+        Setup { library: Shape::MapOfRegisters, sends: Sends::Updates, order: Order::Causal };
+    let edits = edits(setup.library, Removes::Members);
+    must_find(convergence::<Crdt>(setup, edits, &[VALID_OPERATIONS]), VALID_OPERATIONS, EVENTS);
 }

@@ -10,7 +10,7 @@ use orrery_sim::{Data, NodeId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-pub use properties::{SAME_VALUE, Test, convergence, must_find, without_error};
+pub use properties::{SAME_VALUE, Test, convergence, must_find};
 pub use updates::{Update, Updates};
 
 /// One replica of the library's data type.

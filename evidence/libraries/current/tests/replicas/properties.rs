@@ -35,7 +35,7 @@ pub fn convergence<L: Library>(
 }
 
 /// Requires that no replica has an error of this kind.
-pub fn without_error<L: Library>(test: Test<L>, property: &'static str) -> Test<L> {
+fn without_error<L: Library>(test: Test<L>, property: &'static str) -> Test<L> {
     test.always(property, move |w| {
         for replica in w.up() {
             if let Some(text) = replica.errors.get(property) {
