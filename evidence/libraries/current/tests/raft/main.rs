@@ -18,6 +18,10 @@ use orrery_sim::NodeId;
 use properties::{Test, Variant, liveness, safety};
 use protocol::{Feature, Operation, Precaution};
 
+/// The bug of the late snapshot needs about three million events on average.
+/// With a limit near that average, any change of Orrery's random draws could make its test fail.
+const MAX_EVENTS: u64 = 10_000_000;
+
 #[test]
 fn raft_is_safe() {
     safety(Variant::default()).check();
@@ -68,7 +72,7 @@ fn finds_that_a_late_snapshot_removes_an_acknowledged_entry() {
 
 #[test]
 fn requests_for_snapshots_are_safe_if_old_snapshots_are_dropped() {
-    with_requests_for_snapshots(Variant::default()).hunt(1_000_000);
+    with_requests_for_snapshots(Variant::default()).hunt(MAX_EVENTS);
 }
 
 #[test]
@@ -89,7 +93,7 @@ fn with_requests_for_snapshots(variant: Variant) -> Test {
 
 #[track_caller]
 fn assert_finds(test: Test, expected: &str) {
-    let found = test.find_by_hunting(1_000_000).expect("the test has a verdict");
+    let found = test.find_by_hunting(MAX_EVENTS).expect("the test has a verdict");
     let failure = found.expect("the hunt finds a failure");
     println!("{failure}");
     assert!(failure.summary().contains(expected), "{}", failure.summary());

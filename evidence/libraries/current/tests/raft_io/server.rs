@@ -139,17 +139,22 @@ impl Server {
         self.applied = self.library.last_applied();
     }
 
+    fn is_member(&self, node: u64) -> bool {
+        self.voters.contains(&node) || self.learners.contains(&node)
+    }
+
     /// The event for an administrative request, unless it makes no sense here.
-    fn administrative(&self, operation: &Operation) -> Option<Event> {
+    fn administrative(&self, operation: &Operation, ctx: &Context<'_, RaftIo>) -> Option<Event> {
         match *operation {
             Operation::Snapshot => {
                 Some(Event::Snapshot { index: self.applied, data: encode(&self.store) })
             }
             Operation::AddVoter(node) => Some(Event::AddServer(node.0.into())),
-            Operation::AddLearner(node) => Some(Event::AddLearner(node.0.into())),
-            Operation::Promote(node) if self.learners.contains(&node.0.into()) => {
-                Some(Event::PromoteLearner(node.0.into()))
+            Operation::AddLearner => {
+                let mut others = ctx.others().map(|node| u64::from(node.0));
+                others.find(|node| !self.is_member(*node)).map(Event::AddLearner)
             }
+            Operation::Promote => self.learners.first().copied().map(Event::PromoteLearner),
             Operation::Remove(node) if self.voters != [u64::from(node.0)] => {
                 Some(Event::RemoveServer(node.0.into()))
             }
@@ -235,7 +240,7 @@ impl Node for Server {
                 }
             }
             _ => {
-                let event = self.administrative(&operation);
+                let event = self.administrative(&operation, ctx);
                 if event.is_some_and(|event| self.step(event, ctx)) {
                     ctx.complete(id, Output::Accepted);
                 } else {

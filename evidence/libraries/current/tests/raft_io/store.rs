@@ -7,11 +7,19 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Operation {
-    Put { key: u64, value: u64 },
-    Get { key: u64 },
+    Put {
+        key: u64,
+        value: u64,
+    },
+    Get {
+        key: u64,
+    },
     AddVoter(NodeId),
-    AddLearner(NodeId),
-    Promote(NodeId),
+    /// Adds the first node that is no member. All nodes begin as voters, so a promotion needs three requests for the same node:
+    /// a removal, this one and `Promote`. With a random node in each of them, few runs would promote anyone.
+    AddLearner,
+    /// Promotes the first learner.
+    Promote,
     Remove(NodeId),
     Transfer(NodeId),
     Snapshot,
