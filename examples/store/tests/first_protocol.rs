@@ -1,5 +1,6 @@
 //! Checks that the steps in docs/test/first-protocol.md work.
 
+use std::collections::BTreeMap;
 use std::process::Command;
 
 use crate::support;
@@ -10,6 +11,36 @@ const PAGE: &str = include_str!("../../../docs/test/first-protocol.md");
 fn blocks(language: &str) -> Vec<&'static str> {
     let inside = PAGE.split("```").skip(1).step_by(2);
     inside.filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).collect()
+}
+
+/// The files that `orrery new protocol store` writes.
+fn written_files() -> BTreeMap<String, String> {
+    orrery::scenarios::starter_protocol("store").into_iter().collect()
+}
+
+#[test]
+fn the_folder_that_the_page_copies_is_what_the_program_writes() {
+    let mut files = written_files();
+    // The page copies this file from the clone.
+    files.remove("Cargo.lock");
+
+    // The copy lies beside the clone, and takes Orrery from there.
+    let manifest = files.get_mut("Cargo.toml").unwrap();
+    let start = manifest.find("git = ").unwrap();
+    let end = manifest.find(", default-features").unwrap();
+    manifest.replace_range(start..end, r#"path = "../orrery/tui""#);
+
+    for (path, text) in files {
+        support::check_file(&format!("examples/starter/{path}"), &text);
+    }
+}
+
+#[test]
+fn the_page_on_installing_has_the_profile_of_the_starter() {
+    let manifest = &written_files()["Cargo.toml"];
+    let (_, profile) = manifest.split_once("[workspace]\n").unwrap();
+    let opening = "<!-- profile of the starter -->\n```toml\n";
+    support::check_block("learn/install.md", opening, profile.trim());
 }
 
 #[test]
@@ -35,7 +66,7 @@ fn the_claim_of_the_page_fails_for_the_starter() {
         dead_code,
         reason = "its own test is slow, and does not run here"
     )]
-    #[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
+    #[path = "../../starter/src/protocol.rs"]
     mod starter;
 
     assert!(starter::test().find(0..3).unwrap().is_none());
@@ -55,8 +86,7 @@ fn the_claim_of_the_page_fails_for_the_starter() {
 fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
     let blocks = blocks("sh");
     let patch = blocks.iter().find_map(|block| block.strip_prefix("patch -p1 <<'END'\n")).unwrap();
-    let mut protocol = include_str!("../../../scenarios/starters/protocol/src/protocol.rs")
-        .replace("{name}", "store");
+    let mut protocol = include_str!("../../starter/src/protocol.rs").to_string();
     for hunk in patch.trim_end().trim_end_matches("END").split("\n@@ ").skip(1) {
         let lines = hunk.lines().skip(1);
         let side = |other: char| {
@@ -73,12 +103,12 @@ fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
 
 #[test]
 fn the_other_files_are_those_of_the_starter() {
-    let files = orrery::scenarios::starter_protocol("store");
+    let files = written_files();
     for (path, text) in [
         ("src/main.rs", include_str!("../src/main.rs")),
         ("scenarios/first.toml", include_str!("../scenarios/first.toml")),
     ] {
-        assert!(files.contains(&(path.into(), text.into())), "{path} differs");
+        assert!(files[path] == text, "{path} differs");
     }
 }
 

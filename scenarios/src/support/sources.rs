@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// An address that does not exist: the name is reserved for examples (RFC 2606).
-pub(crate) const PLACEHOLDER: &str = "https://example.com/orrery.git";
+const PLACEHOLDER: &str = "https://example.com/orrery.git";
 
 /// The public repository of a program that is built for other machines. `.ci/package` sets it, and it may be empty.
 const SHIPPED_FROM: Option<&str> = option_env!("ORRERY_SHIPPED_FROM");

@@ -1,13 +1,16 @@
 //! The files that `orrery new` writes: a commented, working scenario, lesson or protocol.
+//!
+//! The tutorial copies the protocol from `examples/starter`, which a test of `examples/store` generates from these files.
+//! They cannot be embedded from there, because `cargo package` and `cargo vendor` leave out a folder with a `Cargo.toml`.
 
 use orrery_harness::text::shell_path;
 
-use crate::support::sources::{PLACEHOLDER, git_address, local_sources};
+use crate::support::sources::{git_address, local_sources};
 
 /// The placeholder for the name in a starter.
 const NAME: &str = "{name}";
-/// The placeholder for the location of Orrery in a starter.
-const ORRERY: &str = "{orrery}";
+/// The placeholder for the git address of Orrery in a starter.
+const ADDRESS: &str = "{address}";
 /// The beginning of each package in a `Cargo.lock`.
 const PACKAGE: &str = "[[package]]\n";
 /// Names that cargo or the starter itself uses for something else.
@@ -51,17 +54,7 @@ pub fn starter_protocol_from(name: &str, address: &str) -> Vec<(String, String)>
         ("src/protocol.rs", include_str!("../../starters/protocol/src/protocol.rs")),
         ("scenarios/first.toml", include_str!("../../starters/protocol/scenarios/first.toml")),
     ];
-    let hint = if address == PLACEHOLDER {
-        "Enter the address that Orrery was cloned from: this one is a placeholder."
-    } else {
-        "The address that Orrery is cloned from."
-    };
-    let orrery = format!(
-        "# {hint}\n# The feature `builtin` and `Cli::builtin()` would add the protocols that come with Orrery.\n\
-         orrery = {{ git = {}, default-features = false, features = [\"cli\"] }}",
-        toml_text(address)
-    );
-    let filled = |text: &str| text.replace(NAME, &name).replace(ORRERY, &orrery);
+    let filled = |text: &str| text.replace(NAME, &name).replace(ADDRESS, &toml_text(address));
     let files = files.into_iter().map(|(path, text)| (path.to_string(), filled(text)));
     files.chain(lock(&name).map(|text| (String::from("Cargo.lock"), text))).collect()
 }
@@ -106,8 +99,7 @@ mod tests {
         assert!(
             files[0].1.contains("orrery = { git = \"https://git.example/orrery.git\", default-")
         );
-        assert!(files.iter().all(|(_, text)| !text.contains(NAME) && !text.contains(ORRERY)));
-        assert!(starter_protocol_from("chord", PLACEHOLDER)[0].1.contains("# Enter the address"));
+        assert!(files.iter().all(|(_, text)| !text.contains(NAME) && !text.contains(ADDRESS)));
     }
 
     #[test]

@@ -1,0 +1,9 @@
+//! The command line of Orrery for this protocol: `cargo run -- --help`.
+
+mod protocol;
+
+use orrery::CommandLine;
+
+fn main() -> std::process::ExitCode {
+    protocol::Store::cli().main()
+}
