@@ -1,6 +1,4 @@
 //! What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
-//!
-//! The exceptions are `Results` and `of_count`. The example `ping` of the manual of 0.1.8 imports them from here.
 
 pub use crate::monitors::results::{Results, nodes_by};
 pub use crate::monitors::words::{

@@ -13,7 +13,7 @@ mod export;
 mod exported;
 mod harms;
 mod help;
-mod manual_0_1_8;
+mod manual_0_2_0;
 mod names;
 mod nodes;
 mod outputs;
