@@ -27,6 +27,11 @@ def build(folder: Path, target: Path, name: str) -> Path:
     return target / "release" / name
 
 
+def build_measure() -> Path:
+    """The program of `cargo measure`."""
+    return build(ROOT / "evidence/measure", TARGET / "bench/measure", "orrery-measure")
+
+
 def given(path: str) -> Path:
     if not (os.path.isfile(path) and os.access(path, os.X_OK)):
         sys.exit(f"{path} is no program")

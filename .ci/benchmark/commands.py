@@ -8,7 +8,7 @@ import sys
 from workspace import ROOT
 
 from . import inputs
-from .builds import TARGET, build
+from .builds import TARGET, build, build_measure
 from .inputs import RUN
 from .processes import NOT_AS_EXPECTED, UNKNOWN, VERDICTS, run
 from .scaling import Work, measure, print_growth, print_slowest
@@ -18,7 +18,7 @@ from .settings import Settings
 NOT_TIMED = {
     "serve": "it runs in real time until it is stopped",
     "client": "it needs the cluster of `serve`",
-    "tui": "it needs a terminal; `export screen` and `bench seek` draw its screens and move its cursor",
+    "tui": "it needs a terminal; `export screen` draws its screens, and the part `jumps` moves its cursor",
     "web": "it serves files that only a package has",
 }
 FAILS = [NOT_AS_EXPECTED]
@@ -88,7 +88,6 @@ VIEWS = [
     Work("export animation raft/figure-8 --out file", None),
     Work("export jsonl run.orrery --out file", 20, "seconds", inputs.recording),
     Work("export screen run.orrery", 20, "seconds", inputs.recording),
-    Work("bench seek {size}", 20_000, "events"),
 ]
 
 TEACHING = [
@@ -142,3 +141,9 @@ def commands(settings: Settings) -> None:
 def searches(settings: Settings) -> None:
     program = settings.searches or build(ROOT / "evidence/benches/harness", TARGET / "bench/searches", "searches")
     print_growth("Each search of a property test.", measure(RUST_SEARCHES, settings, program))
+
+
+def jumps(settings: Settings) -> None:
+    program = settings.measure or build_measure()
+    work = Work("speed seek {size}", 20_000, "events")
+    print_growth("The jumps of the debugger.", measure([work], settings, program))

@@ -10,7 +10,7 @@ from typing import Any, Callable, Collection
 
 from workspace import ROOT
 
-from .builds import FOR_VALGRIND, TARGET, build
+from .builds import FOR_VALGRIND, TARGET, build, build_measure
 from .processes import AS_EXPECTED, UNKNOWN, VERDICTS, run
 from .settings import Settings
 from .tables import table, tell
@@ -82,8 +82,8 @@ def delivered(report: Any) -> float:
 
 def messages(settings: Settings) -> None:
     peers = settings.peers or build(ROOT / "evidence/benches/peers", TARGET / "bench/peers", "peers")
-    engines = {name: (program, "bench", MESSAGES) for name, program in settings.programs().items()}
-    engines["typed `World`"] = (settings.program, "bench --typed", MESSAGES)
+    ours = settings.measure or build_measure()
+    engines = {"Orrery": (ours, "speed", MESSAGES), "typed `World`": (ours, "speed --typed", MESSAGES)}
     engines.update({name: (peers, name, size) for name, size in PEERS.items()})
     rows = [[name] for name in engines]
     for workload in WORKLOADS:
@@ -98,15 +98,14 @@ def messages(settings: Settings) -> None:
 
 
 def erasure(settings: Settings) -> None:
-    """`orrery bench all` runs both engines in turns itself."""
+    """`cargo measure speed all` runs both engines in turns itself."""
+    program = settings.measure or build_measure()
     tell("measuring the typed engines")
-    rows = []
-    for name, program in settings.programs().items():
-        finished = run([str(program), "bench", "all", str(settings.scaled(MESSAGES)), "--json"]).require()
-        lines = [json.loads(line) for line in finished.output.splitlines()]
-        times = [(line["engine_ns_per_message"], line["typed_ns_per_message"]) for line in lines]
-        rows.append([name, *(f"{erased / typed:.2f} times {typed:,.0f} ns" for erased, typed in times)])
-    table("The time of a message, as a multiple of that in a typed `World`:", ["program", *WORKLOADS], rows)
+    finished = run([str(program), "speed", "all", str(settings.scaled(MESSAGES)), "--json"]).require()
+    lines = [json.loads(line) for line in finished.output.splitlines()]
+    times = [(line["engine_ns_per_message"], line["typed_ns_per_message"]) for line in lines]
+    row = [f"{erased / typed:.2f} times {typed:,.0f} ns" for erased, typed in times]
+    table("The time of a message, as a multiple of that in a typed `World`:", WORKLOADS, [row])
 
 
 def compare(title: str, jobs_by_command: dict[str, list[Job]], settings: Settings) -> None:

@@ -14,9 +14,10 @@ class Settings:
     program: Path
     # The earlier programs, by their names.
     baselines: dict[str, Path]
-    # The other programs that `--peers` and `--searches` name. A part builds the one that it needs, if it is missing.
+    # The programs that `--peers`, `--searches` and `--measure` name. A part builds the one that it lacks.
     peers: Path | None
     searches: Path | None
+    measure: Path | None
     turns: int
     scale: float
     counts_instructions: bool

@@ -37,8 +37,6 @@ mod registered;
 mod run;
 mod support;
 mod view;
-#[doc(hidden)]
-pub mod workloads;
 
 /// Everything that a node needs: `use orrery::node::*`. The derives need `serde` among the crate's dependencies.
 pub mod node {

@@ -22,8 +22,6 @@
 
 #![forbid(unsafe_code)]
 
-#[doc(hidden)]
-pub mod bench;
 mod body;
 mod breach;
 mod checker;

@@ -375,34 +375,6 @@ fn every_planted_bug_is_a_statement_with_a_name_of_its_own() {
 }
 
 #[test]
-fn a_benchmark_prints_the_line_that_others_compare() {
-    let line = json(&["bench", "flood", "2_000", "3"]);
-    for key in ["events", "sim_seconds", "wall_seconds", "cpu_seconds", "ns_per_msg", "max_rss_kb"]
-    {
-        assert!(line[key].is_number(), "no number `{key}` in {line}");
-    }
-    assert_eq!((&line["workload"], &line["n_nodes"]), (&"flood".into(), &50.into()));
-    assert_eq!(line["messages_delivered"], 2_000);
-    assert_eq!(line["digest"], json(&["bench", "flood", "2000", "3"])["digest"]);
-    assert_eq!(line["digest"], json(&["bench", "flood", "2000", "3", "--typed"])["digest"]);
-    assert_refused(&orrery(&["bench", "flood", "0"]), "1_000_000");
-}
-
-#[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn the_benchmark_of_jumps_tells_their_times_and_what_they_take() {
-    let line = json(&["bench", "seek", "1_000", "3", "--json"]);
-    assert_eq!((&line["workload"], &line["events"]), (&"seek".into(), &1_000.into()));
-    for times in ["seek_ms", "step_back_ms", "step_on_ms"] {
-        let [median, worst] = ["median", "max"].map(|key| line[times][key].as_f64().unwrap());
-        assert!(0.0 < median && median <= worst, "{times}: {line}");
-    }
-    assert!(line["memory_mib"].is_number() || line["memory_mib"].is_null(), "{line}");
-    let table = out(&orrery(&["bench", "seek", "1_000"]));
-    assert!(table.contains("a Raft run of 1,000 events") && table.contains("step back"), "{table}");
-}
-
-#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_comparison_has_a_column_for_each_that_takes_part() {
     let text = printed(&orrery(&["compare", "replication/compare"]), 0);
@@ -454,16 +426,6 @@ fn a_scenario_is_compared_under_several_protocols_and_with_others() {
     assert_refused(&wrong, "did you mean `raft`?");
     let wrong = orrery(&["compare", "replication/compare", "--only", "nobody"]);
     assert!(err(&wrong).contains("there are raft"), "{}", err(&wrong));
-}
-
-#[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn the_table_of_benchmarks_has_a_row_per_workload_beside_its_floor() {
-    let table = out(&orrery(&["bench", "all", "2_000", "--json"]));
-    let rows = table.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-    let rows: Vec<_> = rows.collect();
-    assert_eq!(rows.len(), 3);
-    assert!(rows.iter().all(|row| row["ratio"].is_number()), "{table}");
 }
 
 #[cfg(unix)]
@@ -533,16 +495,13 @@ fn commands_that_judge_print_one_json_object() {
     assert_eq!(orrery(&[&lesson[..], &["--json"]].concat()).status.code(), Some(2));
 
     let folder = scratch("judged");
-    let [tables, page] =
-        ["tables.toml", "bugs.md"].map(|name| folder.join(name).display().to_string());
+    let tables = folder.join("tables.toml").display().to_string();
     let table = "[[table]]\ntitle = 't'\nsource = 's'\nscenario = 'clocks/sync'\nruns = 2\n\
         columns = ['error', 'bound']\nrows = [{ set = [], answers = ['2', '3'] }]";
     std::fs::write(&tables, table).expect("the folder is ours");
     let cells = &judged(1, &["answers", &tables])["tables"][0]["rows"][0]["cells"];
     assert!(cells[0]["agrees"] == true && cells[1]["agrees"] == false, "{cells}");
     assert_eq!(cells[1]["measured"]["mean"], 2.0);
-    let missed = &judged(0, &["bugs", "--table", &page, "--only", "H1", "--bases", "1"])["missed"];
-    assert_eq!(*missed, serde_json::json!([]));
 }
 
 #[test]

@@ -30,12 +30,11 @@ fn an_option_of_one_protocol_is_shown_where_it_applies() {
 #[test]
 fn what_maintains_this_repository_is_hidden() {
     assert!(offers("bugs", "--json"));
-    for option in ["--table", "--bases", "--tokens", "--verify"] {
+    for option in ["--verify", "--only"] {
         assert!(!offers("bugs", option), "{option}");
     }
     let commands = printed(&orrery(&["--help"]), 0);
-    assert!(commands.contains("\n  bugs ") && !commands.contains("bench"), "{commands}");
-    assert!(offers("bench", "--typed"));
+    assert!(commands.contains("\n  bugs "), "{commands}");
 }
 
 #[test]

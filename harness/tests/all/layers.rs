@@ -21,7 +21,7 @@ const SIM: Layers = &[
 ];
 
 const HARNESS: Layers = &[
-    "support workloads",
+    "support",
     "run::notation",
     "run::verdict",
     "run::histories",

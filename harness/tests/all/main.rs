@@ -50,7 +50,6 @@ mod sweeps;
 mod test_reports;
 mod upgrades;
 mod useless_nodes;
-mod workloads;
 mod writebacks;
 
 /// A test's size: `quick` for `cargo test`, and `full` for `cargo thorough`.

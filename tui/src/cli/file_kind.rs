@@ -5,7 +5,7 @@ use std::io::Read;
 use std::path::Path;
 
 use orrery_harness::recording::Reader;
-use orrery_scenarios::{PlanFile, Scenario, Token, read_text};
+use orrery_scenarios::{PlanFile, Scenario, read_text};
 
 /// So many bytes at the start of a file show its kind. The first entry of a history can be long.
 const START: u64 = 1 << 16;
@@ -37,8 +37,6 @@ pub(super) enum FileKind {
     Export,
     /// The progress of a sweep or a hunt. The command reads such a file first, and refuses one that is not its own.
     Progress,
-    BugTable,
-    BugTokens,
     #[cfg(feature = "course")]
     HandIn,
 }
@@ -53,8 +51,6 @@ impl FileKind {
             Self::Plan => "plan file that this release can read",
             Self::Export => "picture, page or trace of Orrery",
             Self::Progress => "progress file",
-            Self::BugTable => "table of bugs",
-            Self::BugTokens => "list of the tokens of bugs",
             #[cfg(feature = "course")]
             Self::HandIn => "hand-in",
         }
@@ -72,8 +68,6 @@ impl FileKind {
             Self::Plan => PlanFile::load(&name).is_ok_and(|plan| plan.scenario().is_some()),
             Self::Export => is_export(&start_of(path)),
             Self::Progress => true,
-            Self::BugTable => start_of(path).starts_with("# Planted bugs"),
-            Self::BugTokens => read_text(path).is_ok_and(|text| text.lines().all(is_token_of_bug)),
             #[cfg(feature = "course")]
             Self::HandIn => orrery_course::HandIn::is_at(path),
         }
@@ -107,9 +101,4 @@ fn is_log_for_shiviz(start: &str) -> bool {
         return false;
     };
     clock.contains(&format!("\"{node}\":"))
-}
-
-/// Whether a line is like `H1 ping/lossy@0+bug=H1~f3a862e6`.
-fn is_token_of_bug(line: &str) -> bool {
-    line.split_once(' ').is_some_and(|(_, token)| token.parse::<Token>().is_ok())
 }

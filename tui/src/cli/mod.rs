@@ -4,11 +4,8 @@
 
 mod answers;
 mod args;
-#[cfg(feature = "builtin")]
-mod bench;
 mod bugs;
 mod check;
-mod clocks;
 mod compare;
 mod correction;
 mod counterexample;
@@ -322,8 +319,6 @@ impl Cli {
             Some(Command::Explore(which)) => explore::explore(self, &which, output),
             Some(Command::Check(check)) => check::check(&check, output),
             Some(Command::VerifyDeterminism(verify)) => verify::verify(self, &verify, output),
-            #[cfg(feature = "builtin")]
-            Some(Command::Bench(bench)) => bench::bench(self, &bench, output),
             Some(Command::Export(export)) => export::export(self, &export, output),
             Some(Command::Link(link)) => link::link(self, &link, output),
             #[cfg(feature = "web")]

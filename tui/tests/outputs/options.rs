@@ -10,7 +10,7 @@ use crate::support::{Folder, assert_refused, both, err, out};
 const INPUTS: [&str; 6] = ["against", "course", "folder", "program", "roster", "wheel"];
 
 /// For each option: a command that ends with it, and a file that this command reads.
-const TRIALS: [(&str, &str, &str); 21] = [
+const TRIALS: [(&str, &str, &str); 19] = [
     ("run --record", "orrery run saved.toml", "saved.toml"),
     ("run --history", "orrery run saved.toml", "saved.toml"),
     ("maelstrom test --record", MAELSTROM, "echo/node.py"),
@@ -23,8 +23,6 @@ const TRIALS: [(&str, &str, &str); 21] = [
     ("hunt --progress", "orrery hunt passing.toml --events 1", "passing.toml"),
     ("explore --out", "orrery explore saved.toml --freeze-time --timers 0", "saved.toml"),
     ("compare --svg", "orrery compare saved.toml passing.toml --plot events", "passing.toml"),
-    ("bugs --table", "orrery bugs --only H1 --bases 1", "saved.toml"),
-    ("bugs --tokens", "orrery bugs --only H1 --bases 1 --table bugs.md", "bugs.md"),
     ("check --html", "orrery check real.jsonl --model register", "real.jsonl"),
     ("export --out", "orrery export svg saved.toml", "saved.toml"),
     ("web --out", "ORRERY_SITE_FOLDER=site \"$0\" web", "site"),
@@ -70,7 +68,6 @@ fn with_inputs() -> Folder {
     folder.write("site/lab.wasm.gz", "lab");
     let script = "set -e; orrery shrink failing.toml --out saved.toml
         orrery sweep passing.toml --seeds 0..2 --progress part.sweep
-        orrery bugs --only H1 --bases 1 --table bugs.md
         orrery assignment start echo; orrery new assignment mini; orrery course new . ./mini
         mkdir submissions/mini/ada; echo pass >submissions/mini/ada/node.py";
     run(&folder, script, 0);
@@ -97,8 +94,8 @@ fn no_output_replaces_an_input_and_a_write_that_fails_changes_nothing() {
         assert!(matches!(failed.status.code(), Some(1 | 2)), "{command}\n{}", both(&failed));
         assert!(err(&failed).contains("File too large"), "{command}\n{}", both(&failed));
         let mut after = contents(&folder.current);
-        // These two append to a file, which they create first.
-        if ["sweep --progress", "bugs --table"].contains(&option.as_str()) {
+        // This one appends to a file, which it creates first.
+        if option == "sweep --progress" {
             after.retain(|path, content| before.contains_key(path) || !content.is_empty());
         }
         assert!(after == before, "{command} on a full disk");

@@ -1,4 +1,4 @@
-//! The workloads of `orrery bench` on other simulators: `peers ENGINE WORKLOAD MESSAGES`.
+//! The workloads of `cargo measure speed` on other simulators: `peers ENGINE WORKLOAD MESSAGES`.
 
 mod by_hand;
 mod calendar;

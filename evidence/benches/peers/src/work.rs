@@ -1,4 +1,4 @@
-//! The numbers of `harness/src/workloads`, and the measurement. Times are in nanoseconds.
+//! The numbers of `evidence/measure/src/workloads`, and the measurement. Times are in nanoseconds.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -97,7 +97,7 @@ pub fn count_delivery() {
     DELIVERED.store(DELIVERED.load(Relaxed) + 1, Relaxed);
 }
 
-/// Calls `step` until so many messages are delivered. Prints the result with the fields of `orrery bench`.
+/// Calls `step` until so many messages are delivered. Prints the result with the fields of `cargo measure speed`.
 pub fn measure(messages: u64, mut step: impl FnMut() -> Result) -> Result {
     let spent = || Duration::try_from(clock_gettime(ClockId::ProcessCPUTime));
     let start = spent()?;

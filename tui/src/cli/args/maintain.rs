@@ -1,4 +1,4 @@
-//! The options of the commands that check Orrery itself. The hidden ones of `bugs` maintain `tui/bug-tokens.txt` and its tables.
+//! The options of the commands that check Orrery itself.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,6 @@ use clap::Args;
 use super::Seeds;
 
 #[derive(Debug, Args)]
-#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct Bugs {
     /// Show these bugs with their code: ids such as R7, or names such as longer-log-wins
     #[arg(value_name = "ID|NAME")]
@@ -24,36 +23,9 @@ pub(in crate::cli) struct Bugs {
     /// `token`, or a `reason`.
     #[arg(long, hide = true)]
     pub verify: bool,
-    /// Shrink the run of each bug's committed token, and print its size before and after (Markdown)
-    #[arg(long, hide = true, conflicts_with_all = ["json", "verify", "table"])]
-    pub shrink: bool,
-    /// Measure how fast each bug is found, and write a table to a file (Markdown)
-    ///
-    /// Every search is saved in FILE.searches.jsonl. The same command resumes where it was interrupted, and repeats only
-    /// searches whose runs have changed.
-    ///
-    /// With --json, it prints one object with `as_expected` and `missed`, which lists the bugs that are harder to find than their
-    /// stated difficulty.
-    #[arg(long, hide = true, value_name = "FILE")]
-    pub table: Option<PathBuf>,
-    /// With --table: write the tokens of the runs that were found to a file
-    #[arg(long, hide = true, value_name = "FILE", requires = "table")]
-    pub tokens: Option<PathBuf>,
-    /// With --verify, --table or --shrink: take only this bug (repeatable); the files keep their entries for other bugs
+    /// With --verify: take only this bug (repeatable)
     #[arg(long, hide = true, value_name = "ID")]
     pub only: Vec<String>,
-    /// With --table: keep the results of the searches, and measure again their time and the size of their shrunk runs
-    #[arg(long, hide = true, requires = "table", conflicts_with_all = ["fresh", "tokens"])]
-    pub costs: bool,
-    /// With --table: discard the saved searches, and repeat all
-    #[arg(long, hide = true, requires = "table")]
-    pub fresh: bool,
-    /// With --table: the number of searches; search b starts at seed b million
-    #[arg(long, hide = true, default_value_t = 20, requires = "table", value_parser = clap::value_parser!(u64).range(1..))]
-    pub bases: u64,
-    /// With --table: how many seeds a search tries before it gives up
-    #[arg(long, hide = true, default_value_t = 100_000, requires = "table", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
-    pub limit: u64,
 }
 
 #[derive(Debug, Args)]

@@ -1,7 +1,5 @@
 //! The commands and options of the program.
 
-#[cfg(feature = "builtin")]
-mod bench;
 mod conditions;
 mod find;
 mod inspect;
@@ -15,15 +13,11 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 use orrery_scenarios::Override;
 
-#[cfg(feature = "builtin")]
-pub(super) use bench::{Bench, Measured};
 pub(super) use conditions::{CONDITIONS, Conditions};
 pub(super) use find::{Check, ExpectedFinding, Explore, Hunt, Merge, Shrink, Sweep, System};
 pub(super) use inspect::{Class, Export, Inevitable, Link, Tui, Why};
 pub(super) use maintain::{Bugs, Verify};
 pub(super) use run::{Answers, Compare, Replay, Run};
-#[cfg(feature = "builtin")]
-pub(super) use shorthands::as_text;
 pub(super) use shorthands::{MAELSTROM, PROGRAM, Shorthands};
 #[cfg(feature = "builtin")]
 pub(super) use start::Language;
@@ -80,10 +74,6 @@ pub(super) enum Command {
     Answers(Answers),
     /// Verify that scenarios run the same every time
     VerifyDeterminism(Verify),
-    /// Measure the cost of a simulated message, or of a state of a model
-    #[cfg(feature = "builtin")]
-    #[command(hide = true)]
-    Bench(Bench),
     /// Write a run as a picture, a trace, a log, a test or a page
     Export(Export),
     /// Print the address of a run in the web app

@@ -91,7 +91,7 @@ impl Shorthands {
 }
 
 /// The value of an override that is read as this text. It is quoted only if TOML could read something else in it.
-pub(in crate::cli) fn as_text(text: &str) -> String {
+fn as_text(text: &str) -> String {
     let is_plain = text
         .starts_with(|first: char| first.is_alphabetic() || matches!(first, '.' | '/'))
         && text.parse::<bool>().is_err();

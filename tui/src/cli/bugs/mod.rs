@@ -1,14 +1,8 @@
 //! `orrery bugs`: lists and shows the planted bugs, and verifies that each is caught.
 
 mod code;
-mod costs;
 pub(super) mod harms;
-mod searches;
 mod show;
-mod sizes;
-mod table;
-#[cfg(all(test, feature = "builtin"))]
-mod tests;
 
 use orrery_harness::report::FailureKind;
 use orrery_harness::{Report, RunOptions, Verdict};
@@ -22,7 +16,7 @@ use super::output::{Output, Tone};
 use super::resolve::resolve;
 use super::{Cli, CliError, Exit, environment};
 
-/// For each bug, the token of a run that catches it, as `ID TOKEN` lines. Written by `orrery bugs --table`.
+/// For each bug, the token of a run that catches it, as `ID TOKEN` lines. Written by `cargo measure bug-table`.
 const TOKENS: &str = include_str!("../../../bug-tokens.txt");
 
 /// A bug as it is listed.
@@ -41,13 +35,6 @@ pub(super) fn bugs(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<E
     if arguments.verify {
         return output
             .text_or_json(arguments.json, "bugs", |output| verify(cli, arguments, output));
-    }
-    if arguments.shrink {
-        return sizes::sizes(cli, arguments, output);
-    }
-    if let Some(path) = &arguments.table {
-        let table = |output: &mut Output| table::table(cli, arguments, path, output);
-        return output.text_or_json(arguments.json, "missed", table);
     }
     if !arguments.ids.is_empty() {
         return show::show(cli, arguments, output);

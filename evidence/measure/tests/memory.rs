@@ -3,7 +3,7 @@
 
 use std::alloc::System;
 
-use orrery_harness::workloads::Workload;
+use orrery_measure::workloads::Workload;
 use orrery_sim::{Context, Duration, Law, Node, NodeId, Protocol, Setup, SimTime, Start, World};
 use serde::Serialize;
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
@@ -63,7 +63,6 @@ fn hoard(events: u64) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_longer_run_takes_no_more_memory() {
     for workload in Workload::ALL {
         let [short, long] = [50_000, 400_000].map(|messages| {

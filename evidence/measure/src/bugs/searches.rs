@@ -10,7 +10,7 @@ use orrery_harness::internal::write_file;
 use serde::{Deserialize, Serialize};
 
 use super::costs::Smallest;
-use crate::cli::CliError;
+use crate::Result;
 
 /// The progress of one search. A later line for the same bug, scenario and first seed replaces an earlier one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,8 +65,8 @@ pub(super) fn path_beside(table: &Path) -> PathBuf {
 
 impl Searches {
     /// Reads the state file and opens it for appending. An incomplete last line is dropped.
-    pub(super) fn open(path: &Path) -> Result<Self, CliError> {
-        let failed = |error| CliError::Input(format!("cannot use {}: {error}", path.display()));
+    pub(super) fn open(path: &Path) -> Result<Self> {
+        let failed = |error| format!("cannot use {}: {error}", path.display());
         let file = open_for_appending(path).map_err(failed)?;
         let text = std::fs::read_to_string(path).map_err(failed)?;
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
@@ -78,9 +78,7 @@ impl Searches {
         for (number, line) in text[..whole].lines().enumerate() {
             let entry = serde_json::from_str(line).map_err(|error| {
                 let place = format!("{}:{}", path.display(), number + 1);
-                CliError::Input(format!(
-                    "{place} is not a saved search: {error}; remove the file to begin anew"
-                ))
+                format!("{place} is not a saved search: {error}; remove the file to begin anew")
             })?;
             match entry {
                 Entry::Search(search) => drop(searches.known.insert(key(&search), search)),
@@ -92,11 +90,11 @@ impl Searches {
     }
 
     /// Removes all searches for these bugs.
-    pub(super) fn forget(&mut self, bugs: &[&str]) -> Result<(), CliError> {
+    pub(super) fn forget(&mut self, bugs: &[&str]) -> Result<()> {
         self.known.retain(|(bug, _, _), _| !bugs.contains(&bug.as_str()));
         let searches = self.known.values().map(serde_json::to_string);
         let lines = searches.chain(self.smallest.values().map(serde_json::to_string));
-        let lines: Result<Vec<String>, serde_json::Error> =
+        let lines: serde_json::Result<Vec<String>> =
             lines.map(|line| line.map(|line| line + "\n")).collect();
         let written = lines.map_err(std::io::Error::from);
         let written = written.and_then(|lines| write_file(&self.path, lines.concat()));
@@ -111,7 +109,7 @@ impl Searches {
     }
 
     /// Saves the progress of a search.
-    pub(super) fn keep(&mut self, search: &Search) -> Result<(), CliError> {
+    pub(super) fn keep(&mut self, search: &Search) -> Result<()> {
         self.append(search)?;
         self.known.insert(key(search), search.clone());
         Ok(())
@@ -123,20 +121,20 @@ impl Searches {
     }
 
     /// Saves the result of shrinking a run.
-    pub(super) fn keep_smallest(&mut self, run: &Smallest) -> Result<(), CliError> {
+    pub(super) fn keep_smallest(&mut self, run: &Smallest) -> Result<()> {
         self.append(run)?;
         self.smallest.insert(run.token.clone(), run.clone());
         Ok(())
     }
 
-    fn append<T: Serialize>(&mut self, entry: &T) -> Result<(), CliError> {
+    fn append<T: Serialize>(&mut self, entry: &T) -> Result<()> {
         let line = serde_json::to_string(entry).map_err(std::io::Error::other);
         let written = line.and_then(|line| self.file.write_all((line + "\n").as_bytes()));
-        written.map_err(|error| self.failed(&error))
+        Ok(written.map_err(|error| self.failed(&error))?)
     }
 
-    fn failed(&self, error: &std::io::Error) -> CliError {
-        CliError::Input(format!("cannot write {}: {error}", self.path.display()))
+    fn failed(&self, error: &std::io::Error) -> String {
+        format!("cannot write {}: {error}", self.path.display())
     }
 }
 

@@ -1,32 +1,30 @@
 //! Measures how soon the debugger draws after Enter and after a jump in a long run, and how long the frames of an animation take.
 
+use orrery::internal::ui::Place;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::app::App as _;
+use orrery::internal::ui::model::{Model, Settings};
 use orrery_harness::Registry;
+use orrery_harness::words::grouped;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+use super::Options;
 use super::seek::{Times, begin};
-use crate::cli::CliError;
-use crate::cli::args::Bench;
-use crate::cli::clocks::clock_ns;
-use crate::cli::export::complete;
-use crate::cli::output::Output;
-use crate::ui::input::action::Action;
-use crate::ui::render::text::grouped;
-use crate::ui::state::model::{Model, Settings};
-use crate::ui::terminal::app::App as _;
+use crate::Result;
+use crate::clocks::clock_ns;
 
 const SCREEN: Rect = Rect::new(0, 0, 140, 42);
 /// The number of jumps, and the step between their places in the run. Both are prime, so the jumps go back and forth.
 const JUMPS: u64 = 101;
 const STRIDE: u64 = 37;
 
-pub(super) fn story(
-    registry: &Registry,
-    arguments: &Bench,
-    output: &mut Output,
-) -> Result<(), CliError> {
-    let session = begin(registry, arguments, "")?;
-    let mut model = complete(Model::new(session, Settings::default()));
+pub(super) fn story(registry: &Registry, options: &Options) -> Result<()> {
+    let session = begin(registry, options)?;
+    let mut model = Model::new(session, Settings::default());
+    while !model.has_made(Place::End) {
+        model.make(u64::MAX);
+    }
     model.hide_details();
     model.allow_animation();
     model.go_to_started();
@@ -46,22 +44,20 @@ pub(super) fn story(
     let events = model.last();
     let places = (0..JUMPS).map(|jump| events * (jump * STRIDE % JUMPS) / JUMPS);
     let jumps = places.map(|event| frame(&mut model, Action::GoTo(event.to_string()))).collect();
-    if !arguments.json {
-        output.line(format!(
-            "{} presses of Enter in a Raft run of {} events",
-            presses.len(),
-            grouped(events)
-        ))?;
-        output.line(format!("{:14}{:>11}{:>11}{:>11}", "", "median", "95 %", "worst"))?;
+    if !options.json {
+        println!("{} presses of Enter in a Raft run of {} events", presses.len(), grouped(events));
+        println!("{:14}{:>11}{:>11}{:>11}", "", "median", "95 %", "worst");
     }
     for (name, times) in [("first frame", presses), ("later frames", frames), ("jump", jumps)] {
         let times = Times::new(times);
         let [median, most, worst] = [50, 95, 100].map(|share| times.quantile(share));
-        output.line(if arguments.json {
-            format!(r#"{{"workload":"story","events":{events},"of":"{name}","ms":{{"median":{median},"p95":{most},"max":{worst}}}}}"#)
+        if options.json {
+            println!(
+                r#"{{"workload":"story","events":{events},"of":"{name}","ms":{{"median":{median},"p95":{most},"max":{worst}}}}}"#
+            );
         } else {
-            format!("{name:14}{median:>8} ms{most:>8} ms{worst:>8} ms")
-        })?;
+            println!("{name:14}{median:>8} ms{most:>8} ms{worst:>8} ms");
+        }
     }
     Ok(())
 }

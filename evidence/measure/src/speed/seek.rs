@@ -1,15 +1,15 @@
 //! Measures the time to reach any position in a long run, and the memory that this requires.
 
+use orrery_harness::words::grouped;
 use orrery_harness::{Registry, Session};
 use orrery_scenarios::Scenario;
 use orrery_sim::text::decimal;
 
+use super::Options;
 use super::meter::resident_bytes;
-use crate::cli::CliError;
-use crate::cli::args::Bench;
-use crate::cli::clocks::clock_ns;
-use crate::cli::output::Output;
-use crate::ui::render::text::grouped;
+use crate::Result;
+use crate::clocks::clock_ns;
+use crate::run::Run;
 
 /// Five servers with clients that never pause, so that journals, logs and the history grow all the time.
 const SCENARIO: &str = r#"
@@ -64,22 +64,18 @@ struct Measured {
     ons: Times,
 }
 
-pub(super) fn seek(
-    registry: &Registry,
-    arguments: &Bench,
-    output: &mut Output,
-) -> Result<(), CliError> {
-    let measured = measure(registry, arguments)?;
+pub(super) fn seek(registry: &Registry, options: &Options) -> Result<()> {
+    let measured = measure(registry, options)?;
     let Measured { events, pass_ns, grown, marks, seeks, backs, ons } = &measured;
     let pass = decimal(pass_ns / 1_000_000, 3);
     let mib = |bytes: u64| decimal(bytes * 10 / MIB, 1);
     let grown = grown.map(mib);
-    if arguments.json {
+    if options.json {
         let quantiles = |times: &Times| {
             let [median, most, worst] = [50, 95, 100].map(|share| times.quantile(share));
             format!("{{\"median\":{median},\"p95\":{most},\"max\":{worst}}}")
         };
-        output.line(format!(
+        println!(
             "{{\"workload\":\"seek\",\"events\":{events},\"pass_seconds\":{pass},\"seek_ms\":{},\
              \"step_back_ms\":{},\"step_on_ms\":{},\"memory_mib\":{},\"marks_mib\":{}}}",
             quantiles(seeks),
@@ -87,45 +83,38 @@ pub(super) fn seek(
             quantiles(ons),
             grown.as_deref().unwrap_or("null"),
             mib(*marks)
-        ))?;
+        );
         return Ok(());
     }
-    output.line(format!("a Raft run of {} events, made in {pass} s", grouped(*events)))?;
-    output.line(format!("{:14}{:>11}{:>11}{:>11}", "", "median", "95 %", "worst"))?;
+    println!("a Raft run of {} events, made in {pass} s", grouped(*events));
+    println!("{:14}{:>11}{:>11}{:>11}", "", "median", "95 %", "worst");
     for (name, times) in [("seek anywhere", seeks), ("step back", backs), ("step on", ons)] {
         let [median, most, worst] =
             [50, 95, 100].map(|share| format!("{} ms", times.quantile(share)));
-        output.line(format!("{name:14}{median:>11}{most:>11}{worst:>11}"))?;
+        println!("{name:14}{median:>11}{most:>11}{worst:>11}");
     }
     let grown = grown.unwrap_or_else(|| String::from("an unknown number of"));
-    output.line(format!(
+    println!(
         "memory: {grown} MiB in all, of which {} MiB are the marks of all events",
         mib(*marks)
-    ))?;
+    );
     Ok(())
 }
 
-/// The long run before its first event, with these further lines in its scenario.
-pub(super) fn begin(
-    registry: &Registry,
-    arguments: &Bench,
-    more: &str,
-) -> Result<Box<dyn Session>, CliError> {
-    let scenario = Scenario::from_text("bench/seek", &[more, SCENARIO].concat())?;
-    let mut case = scenario.case(registry, Some(arguments.seed), &[], &[])?;
-    case.event_budget = arguments.messages;
-    let subject = registry.get(&case.protocol).ok_or_else(|| {
-        CliError::Input(format!("the protocol `{}` is not registered", case.protocol))
-    })?;
-    Ok(subject.begin(&case)?)
+/// The long run before its first event.
+pub(super) fn begin(registry: &Registry, options: &Options) -> Result<Box<dyn Session>> {
+    let scenario = Scenario::from_text("bench/seek", SCENARIO)?;
+    let mut run = Run::new(registry, &scenario, Some(options.seed), &[], &[])?;
+    run.case.event_budget = options.messages;
+    Ok(run.subject.begin(&run.case)?)
 }
 
-fn measure(registry: &Registry, arguments: &Bench) -> Result<Measured, CliError> {
-    let mut session = begin(registry, arguments, "")?;
+fn measure(registry: &Registry, options: &Options) -> Result<Measured> {
+    let mut session = begin(registry, options)?;
     let (memory, started) = (resident_bytes(), clock_ns());
     while session.advance(BIT) {}
     let pass_ns = clock_ns() - started;
-    let mut dice = Dice(arguments.seed);
+    let mut dice = Dice(options.seed);
     let events = session.events();
     let mut seeks = Vec::new();
     let moves = events.div_ceil(EVENTS_PER_MOVE);
@@ -160,9 +149,9 @@ fn measure(registry: &Registry, arguments: &Bench) -> Result<Measured, CliError>
 }
 
 /// Moves the cursor. Returns how long that took.
-fn go(session: &mut dyn Session, event: u64) -> Result<u64, CliError> {
+fn go(session: &mut dyn Session, event: u64) -> Result<u64> {
     let started = clock_ns();
-    session.seek(event).map_err(|error| CliError::Input(error.to_string()))?;
+    session.seek(event)?;
     Ok(clock_ns() - started)
 }
 

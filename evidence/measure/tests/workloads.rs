@@ -1,6 +1,6 @@
 //! The measured workloads do the work that they claim to do.
 
-use orrery_harness::workloads::{Work, Workload, idle};
+use orrery_measure::workloads::{Work, Workload, idle};
 use orrery_sim::Duration;
 
 const MESSAGES: u64 = 20_000;
@@ -19,7 +19,6 @@ fn a_workload_and_its_floor_do_the_same_work() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_workload_is_a_function_of_its_seed() {
     for workload in Workload::ALL {
         let run = |seed| -> Work { workload.engine(seed)(MESSAGES) };

@@ -1,15 +1,13 @@
-//! The options of `orrery bench`.
+//! The options of `cargo measure speed`.
 
 use clap::{Args, ValueEnum};
 
-use super::count;
-
 #[derive(Debug, Args)]
-pub(in crate::cli) struct Bench {
+pub(crate) struct Options {
     /// What to measure
     #[arg(value_enum, default_value_t = Measured::All)]
     pub workload: Measured,
-    /// The size: how many messages are delivered; for `seek` and `story` the events of the run; for `mc-...` the size of the model
+    /// The size: how many messages are delivered; for `seek` and `story` the events of the run
     #[arg(default_value = "1_000_000", value_parser = count)]
     pub messages: u64,
     /// The seed of all random values
@@ -28,7 +26,7 @@ pub(in crate::cli) struct Bench {
 
 /// What can be measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(in crate::cli) enum Measured {
+pub(crate) enum Measured {
     /// A table of the workloads, each compared with the same work written by hand
     All,
     /// One token goes round five nodes: the cost of the engine
@@ -45,13 +43,10 @@ pub(in crate::cli) enum Measured {
     Story,
     /// A client asks the program of --command for echoes: the cost of a call to a process
     Process,
-    /// All states of two-phase commit as a specification, with MESSAGES resource managers
-    #[value(name = "mc-2pc")]
-    Mc2pc,
-    /// The same for nodes that send messages
-    #[value(name = "mc-2pc-actor")]
-    Mc2pcActor,
-    /// All states of Paxos with three servers and MESSAGES clients
-    #[value(name = "mc-paxos")]
-    McPaxos,
+}
+
+/// A number of things, at least one, that may be written as `1_000_000`.
+fn count(text: &str) -> Result<u64, String> {
+    let number = text.replace('_', "").parse().ok().filter(|number| 0 < *number);
+    number.ok_or_else(|| String::from("write a number from 1, as in 1_000_000"))
 }

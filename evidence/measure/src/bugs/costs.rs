@@ -2,17 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use orrery_harness::Registry;
+use orrery_harness::words::grouped;
 use serde::{Deserialize, Serialize};
 
 use super::searches::Searches;
-use super::table::run;
-use crate::cli::args::Which;
-use crate::cli::clocks::spent_ns;
-use crate::cli::output::Output;
-use crate::cli::resolve::{Resolved, resolve};
-use crate::cli::shrink::search;
-use crate::cli::{Cli, CliError};
-use crate::ui::render::text::grouped;
+use crate::Result;
+use crate::clocks::spent_ns;
+use crate::run::Run;
 
 /// Cells of a row of the table, from the first `|` on.
 const EVENTS: usize = 9;
@@ -41,12 +38,11 @@ pub(super) struct Smallest {
 
 /// Fills in the cells of `lines` that do not come from a search. `old` contains the previous lines of the table.
 pub(super) fn completed(
-    cli: &Cli,
+    registry: &Registry,
     lines: &str,
     old: &str,
     searches: &mut Searches,
-    output: &mut Output,
-) -> Result<String, CliError> {
+) -> Result<String> {
     let mut known: BTreeMap<&str, &str> = BTreeMap::new();
     for line in old.lines() {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
@@ -59,23 +55,22 @@ pub(super) fn completed(
         let mut cells: Vec<String> = line.split('|').map(|cell| cell.trim().to_string()).collect();
         let token = cells.get(TOKEN).map(|cell| cell.trim_matches('`').to_string());
         if let Some(token) = token.filter(|token| !token.is_empty()) {
-            let resolved = resolve(cli, &Which { what: token, ..Which::default() })?;
+            let run = Run::of_token(registry, &token)?;
             let events = cells[EVENTS].replace(',', "").parse().unwrap_or(0);
-            let millis = millis(&resolved, events)?;
+            let millis = millis(&run, events)?;
             let old = known.get(cells[5].as_str());
             cells[SECONDS] = seconds(millis, old.copied().unwrap_or_default());
-            let smallest = smallest(&resolved, searches)?;
+            let smallest = smallest(&run, searches)?;
             let [items, operations] = [smallest.items, smallest.operations];
             cells[SHRUNK] =
                 format!("{} + {} → {} + {}", items[0], operations[0], items[1], operations[1]);
-            output.line(format!(
+            println!(
                 "{:<4} {} s; {} items and operations in {} runs",
                 cells[1],
                 cells[SECONDS],
                 cells[SHRUNK],
                 grouped(smallest.runs)
-            ))?;
-            output.flush()?;
+            );
         }
         completed.push('|');
         // The parts before the first and after the last bar are empty.
@@ -90,10 +85,10 @@ pub(super) fn completed(
 }
 
 /// The time of one core for this many events of a scenario, in milliseconds.
-fn millis(resolved: &Resolved, events: u64) -> Result<u64, CliError> {
-    let (start, mut made, mut seed) = (spent_ns(), 0_u64, resolved.case.seed);
+fn millis(run: &Run, events: u64) -> Result<u64> {
+    let (start, mut made, mut seed) = (spent_ns(), 0_u64, run.case.seed);
     let spent = loop {
-        made += run(resolved, seed)?.events;
+        made += run.report(seed)?.events;
         seed = seed.wrapping_add(1);
         let spent = spent_ns().saturating_sub(start);
         if SAMPLE_NS <= spent {
@@ -124,13 +119,13 @@ fn seconds(millis: u64, old: &str) -> String {
 }
 
 /// The size of the shrunk run, from the state file if that has the same run.
-fn smallest(resolved: &Resolved, searches: &mut Searches) -> Result<Smallest, CliError> {
-    let token = resolved.token(resolved.case.seed);
-    let digest = run(resolved, resolved.case.seed)?.digest;
+fn smallest(run: &Run, searches: &mut Searches) -> Result<Smallest> {
+    let token = run.token(run.case.seed);
+    let digest = run.report(run.case.seed)?.digest;
     if let Some(known) = searches.smallest(&token).filter(|known| known.digest == digest) {
         return Ok(known.clone());
     }
-    let shrunk = search(resolved, orrery_harness::shrink::RUNS, &|| false, false)?;
+    let shrunk = run.shrunk()?;
     let (before, after) = (shrunk.before, shrunk.after);
     let smallest = Smallest {
         token,

@@ -1,5 +1,5 @@
 //! The workloads that measure the engine's speed. Each has a counterpart written by hand without nodes, links or
-//! digest. `orrery bench` runs them.
+//! digest. `cargo measure speed` runs them.
 
 mod choice;
 mod echo;
@@ -77,7 +77,6 @@ impl Workload {
     }
 
     /// Prepares the workload as Orrery runs every protocol, with this seed.
-    #[inline]
     pub fn engine(self, seed: u64) -> Prepared {
         let (nodes, latency) = (self.nodes(), self.latency());
         match self {
@@ -93,7 +92,6 @@ impl Workload {
 
     /// Prepares the workload on an engine that is compiled for its nodes alone. Tests of single nodes can do that with
     /// [`World`](orrery_sim::World).
-    #[inline] // So only its callers compile these engines.
     pub fn typed(self, seed: u64) -> Prepared {
         let (nodes, latency) = (self.nodes(), self.latency());
         match self {
@@ -115,7 +113,6 @@ impl Workload {
 
 /// Prepares five nodes that send messages and `nodes - 5` that do not, on the engine. This measures the cost of idle
 /// nodes.
-#[inline]
 pub fn idle(nodes: u32, seed: u64) -> Prepared {
     let configs = choice::one_each(nodes, seed);
     engine::shared::<idle::Talker>(configs, Workload::Echo.latency(), seed)

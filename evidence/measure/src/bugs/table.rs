@@ -1,25 +1,48 @@
-//! `orrery bugs --table`: measures how fast each planted bug is found.
+//! `cargo measure bug-table`: measures how fast each planted bug is found.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 
-use indicatif::ProgressBar;
+use clap::{Args, value_parser};
+use indicatif::{ProgressBar, ProgressStyle};
 use orrery_harness::internal::write_file;
-use orrery_harness::{Report, RunOptions, search};
-use orrery_scenarios::read_text;
+use orrery_harness::report::FailureKind;
+use orrery_harness::words::grouped;
+use orrery_harness::{Registry, Report, RunOptions, Verdict, search};
+use orrery_scenarios::{Catalogue, Token, read_text};
 use orrery_sim::Bug;
 
 use super::costs::completed;
 use super::searches::{Search, Searches, path_beside};
-use super::{all, is_caught};
-use crate::cli::args::{Bugs, Which};
-use crate::cli::file_kind::FileKind;
-use crate::cli::output::Output;
-use crate::cli::output_files::{OutputFiles, cannot_write};
-use crate::cli::resolve::{Resolved, resolve};
-use crate::cli::sweep::progress;
-use crate::cli::{Cli, CliError, Exit};
-use crate::ui::render::text::grouped;
+use super::{all, chosen};
+use crate::Result;
+use crate::run::Run;
+
+#[derive(Debug, Args)]
+pub(crate) struct Options {
+    /// The file of the table
+    #[arg(value_name = "FILE")]
+    pub table: PathBuf,
+    /// Write the tokens of the runs that were found to a file
+    #[arg(long, value_name = "FILE")]
+    pub tokens: Option<PathBuf>,
+    /// Take only this bug (repeatable); the files keep their entries for other bugs
+    #[arg(long, value_name = "ID")]
+    pub only: Vec<String>,
+    /// Keep the results of the searches, and measure again their time and the size of their shrunk runs
+    #[arg(long, conflicts_with_all = ["fresh", "tokens"])]
+    pub costs: bool,
+    /// Discard the saved searches, and repeat all
+    #[arg(long)]
+    pub fresh: bool,
+    /// The number of searches; search b starts at seed b million
+    #[arg(long, default_value_t = 20, value_parser = value_parser!(u64).range(1..))]
+    pub bases: u64,
+    /// How many seeds a search tries before it gives up
+    #[arg(long, default_value_t = 100_000, value_parser = value_parser!(u64).range(1..=BASE))]
+    pub limit: u64,
+}
 
 /// The distance between the first seeds of two searches.
 const BASE: u64 = 1_000_000;
@@ -50,71 +73,84 @@ struct Row {
     token: Option<String>,
 }
 
-/// Measures how fast each bug is found and writes the table. Also returns the bugs that are harder to find than they say.
-pub(super) fn table(
-    cli: &Cli,
-    arguments: &Bugs,
-    path: &Path,
-    output: &mut Output,
-) -> Result<(Exit, Vec<&'static str>), CliError> {
-    let bugs = super::chosen(cli, arguments)?;
-    OutputFiles::default()
-        .check("--table", Some(path), FileKind::BugTable)?
-        .check("--table", Some(&path_beside(path)), FileKind::Progress)?
-        .check("--tokens", arguments.tokens.as_deref(), FileKind::BugTokens)?;
+/// Measures how fast each bug is found and writes the table. Fails if a bug is harder to find than it says.
+pub(crate) fn table(registry: &Registry, options: &Options) -> Result<ExitCode> {
+    let bugs = chosen(registry, &options.only)?;
+    refuse_other_files(options)?;
+    let path = &options.table;
     let mut rows = Lines::kept(path, COLUMNS, |line| line.strip_prefix("| ")?.split(" |").next());
-    let tokens_path = arguments.tokens.as_deref();
+    let tokens_path = options.tokens.as_deref();
     let mut tokens = tokens_path
         .map_or_else(Lines::default, |path| Lines::kept(path, "", |line| line.split(' ').next()));
     let mut searches = Searches::open(&path_beside(path))?;
-    if arguments.fresh {
+    if options.fresh {
         searches.forget(&bugs.iter().map(|(_, bug)| bug.id).collect::<Vec<_>>())?;
     }
     let mut missed = Vec::new();
     for (protocol, bug) in &bugs {
         let old = rows.0.get(bug.id).cloned().unwrap_or_default();
-        if arguments.costs {
+        if options.costs {
             if old.is_empty() {
-                return Err(CliError::Input(format!(
+                return Err(format!(
                     "{} has no row for {}: make it without `--costs`",
                     path.display(),
                     bug.id
-                )));
+                )
+                .into());
             }
-            rows.put(bug.id, completed(cli, &old, &old, &mut searches, output)?);
+            rows.put(bug.id, completed(registry, &old, &old, &mut searches)?);
             continue;
         }
-        let found = measure(cli, bug, arguments, &mut searches, output)?;
-        let standing = standing(bug, &found, arguments.limit);
+        let found = measure(registry, bug, options, &mut searches)?;
+        let standing = standing(bug, &found, options.limit);
         if standing.is_some_and(|word| word == "missed") {
             missed.push(bug.id);
         }
-        let lines = described(protocol, bug, standing, &found, arguments.limit);
-        rows.put(bug.id, completed(cli, &lines, &old, &mut searches, output)?);
+        let lines = described(protocol, bug, standing, &found, options.limit);
+        rows.put(bug.id, completed(registry, &lines, &old, &mut searches)?);
         let token = found.iter().find_map(|row| row.token.as_ref());
         tokens.put(bug.id, token.map_or(String::new(), |token| format!("{} {token}\n", bug.id)));
     }
-    let order: Vec<&str> = all(cli).map(|(_, bug)| bug.id).collect();
-    write(path, &[HEAD, &origin(arguments, path), COLUMNS, &rows.text(&order)].concat())?;
+    let order: Vec<&str> = all(registry).map(|(_, bug)| bug.id).collect();
+    write(path, &[HEAD, &origin(options, path), COLUMNS, &rows.text(&order)].concat())?;
     if let Some(path) = tokens_path {
         write(path, &tokens.text(&order))?;
     }
-    Ok((if missed.is_empty() { Exit::AsExpected } else { Exit::NotAsExpected }, missed))
+    if missed.is_empty() {
+        return Ok(ExitCode::SUCCESS);
+    }
+    println!("harder to find than their letters say: {}", missed.join(", "));
+    Ok(ExitCode::FAILURE)
+}
+
+/// The table may replace only an earlier table, and the tokens only earlier tokens.
+fn refuse_other_files(options: &Options) -> Result<()> {
+    let table = &options.table;
+    if table.exists() && !earlier_text(table).starts_with("# Planted bugs") {
+        return Err(format!("{} is no table of bugs: name another file", table.display()).into());
+    }
+    let has_token =
+        |line: &str| line.split_once(' ').is_some_and(|(_, token)| token.parse::<Token>().is_ok());
+    if let Some(tokens) = &options.tokens
+        && tokens.exists()
+        && !read_text(tokens).is_ok_and(|text| text.lines().all(has_token))
+    {
+        return Err(format!("{} is no list of tokens: name another file", tokens.display()).into());
+    }
+    Ok(())
 }
 
 /// The paragraph that says how the rows were measured. It stays as it is in the file if most rows do.
-fn origin(arguments: &Bugs, path: &Path) -> String {
+fn origin(options: &Options, path: &Path) -> String {
     const START: &str = "Written by ";
     let old = earlier_text(path);
     let old = old.split_once(COLUMNS).and_then(|(head, _)| Some(&head[head.find(START)?..]));
     match old {
-        Some(old) if arguments.costs || !arguments.only.is_empty() || !arguments.ids.is_empty() => {
-            old.to_string()
-        }
+        Some(old) if options.costs || !options.only.is_empty() => old.to_string(),
         _ => format!(
-            "{START}`orrery bugs --table`: {} searches each, of at most {} seeds.\n\n",
-            arguments.bases,
-            grouped(arguments.limit)
+            "{START}`cargo measure bug-table`: {} searches each, of at most {} seeds.\n\n",
+            options.bases,
+            grouped(options.limit)
         ),
     }
 }
@@ -124,8 +160,9 @@ fn earlier_text(path: &Path) -> String {
     read_text(path).unwrap_or_default().replace("\r\n", "\n")
 }
 
-fn write(path: &Path, text: &str) -> Result<(), CliError> {
-    write_file(path, text).map_err(|error| cannot_write(path, error))
+fn write(path: &Path, text: &str) -> Result<()> {
+    write_file(path, text).map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+    Ok(())
 }
 
 /// Lines of a file that belong to a bug each, by its id.
@@ -158,41 +195,33 @@ impl Lines {
 
 /// Searches for a bug with every scenario that is listed as finding it.
 fn measure(
-    cli: &Cli,
+    registry: &Registry,
     bug: &Bug,
-    arguments: &Bugs,
+    options: &Options,
     searches: &mut Searches,
-    output: &mut Output,
-) -> Result<Vec<Row>, CliError> {
+) -> Result<Vec<Row>> {
     let mut rows = Vec::new();
     for scenario in bug.found_by {
-        let bugs = vec![bug.id.to_string()];
-        let which = Which { what: (*scenario).to_string(), bugs, ..Which::default() };
-        let resolved = resolve(cli, &which)?;
-        let row = match scripted(&resolved, scenario, bug)? {
+        let loaded = Catalogue::builtin().load(scenario)?;
+        let run = Run::new(registry, &loaded, None, &[], &[bug.id.to_string()])?;
+        let row = match scripted(&run, scenario, bug)? {
             Some(row) => row,
-            None => random(&resolved, scenario, bug, arguments, searches)?,
+            None => random(&run, scenario, bug, options, searches)?,
         };
-        let (seeds, events) = (row.seeds(arguments.limit), row.events(arguments.limit));
-        let by = row.caught_by(arguments.limit);
-        output
-            .line(format!("{:<4} {scenario}: {seeds} seeds, {events} events, by {by}", bug.id))?;
-        output.flush()?;
+        let (seeds, events) = (row.seeds(options.limit), row.events(options.limit));
+        let by = row.caught_by(options.limit);
+        println!("{:<4} {scenario}: {seeds} seeds, {events} events, by {by}", bug.id);
         rows.push(row);
     }
     Ok(rows)
 }
 
 /// The row for a fixed schedule that shows the bug with its own seed.
-fn scripted(
-    resolved: &Resolved,
-    scenario: &'static str,
-    bug: &Bug,
-) -> Result<Option<Row>, CliError> {
-    if resolved.case.swarm.is_some() || resolved.case.plan.items.is_empty() {
+fn scripted(run: &Run, scenario: &'static str, bug: &Bug) -> Result<Option<Row>> {
+    if run.case.swarm.is_some() || run.case.plan.items.is_empty() {
         return Ok(None);
     }
-    let report = resolved.subject.run(&resolved.case, &RunOptions::default())?;
+    let report = run.subject.run(&run.case, &RunOptions::default())?;
     if !is_caught(&report) {
         return Ok(None);
     }
@@ -205,32 +234,28 @@ fn scripted(
         caught_by: Some(finder(&report)),
         digest: report.digest,
     };
-    let token = Some(resolved.token(report.seed));
+    let token = Some(run.token(report.seed));
     Ok(Some(Row { scenario, is_scripted: true, searches: vec![search], token }))
 }
 
 /// The row of a scenario whose runs depend on their seeds.
 fn random(
-    resolved: &Resolved,
+    run: &Run,
     scenario: &'static str,
     bug: &Bug,
-    arguments: &Bugs,
+    options: &Options,
     searches: &mut Searches,
-) -> Result<Row, CliError> {
-    let bar = progress(arguments.bases * arguments.limit, false);
+) -> Result<Row> {
+    let style = ProgressStyle::with_template("{bar:30} {pos}/{len} seeds  {per_sec}  {msg}")?;
+    let bar = ProgressBar::new(options.bases * options.limit).with_style(style);
     let mut made = Vec::new();
-    for base in 0..arguments.bases {
-        bar.set_position(base * arguments.limit);
-        bar.set_message(format!(
-            "{} {scenario}, search {} of {}",
-            bug.id,
-            base + 1,
-            arguments.bases
-        ));
+    for base in 0..options.bases {
+        bar.set_position(base * options.limit);
+        bar.set_message(format!("{} {scenario}, search {} of {}", bug.id, base + 1, options.bases));
         let from = base * BASE;
         let known = searches.get(bug.id, scenario, from).cloned();
         let known = match known {
-            Some(known) if is_valid(resolved, &known)? => Some(known),
+            Some(known) if is_valid(run, &known)? => Some(known),
             Some(_) | None => None,
         };
         let mut search = known.unwrap_or_else(|| Search {
@@ -242,37 +267,32 @@ fn random(
             caught_by: None,
             digest: String::new(),
         });
-        while search.caught_by.is_none() && search.tried < arguments.limit {
-            go_on(resolved, &mut search, arguments.limit, &bar)?;
+        while search.caught_by.is_none() && search.tried < options.limit {
+            go_on(run, &mut search, options.limit, &bar)?;
             searches.keep(&search)?;
         }
         made.push(search);
     }
     bar.finish_and_clear();
-    let first = made.iter().find(|search| search.is_caught_within(arguments.limit));
-    let token = first.map(|search| resolved.token(search.last_seed()));
+    let first = made.iter().find(|search| search.is_caught_within(options.limit));
+    let token = first.map(|search| run.token(search.last_seed()));
     Ok(Row { scenario, is_scripted: false, searches: made, token })
 }
 
 /// Whether the run of the last seed of a search is unchanged.
-fn is_valid(resolved: &Resolved, search: &Search) -> Result<bool, CliError> {
-    let report = run(resolved, search.last_seed())?;
+fn is_valid(run: &Run, search: &Search) -> Result<bool> {
+    let report = run.report(search.last_seed())?;
     let caught_by = is_caught(&report).then(|| finder(&report));
     Ok(report.digest == search.digest && caught_by == search.caught_by)
 }
 
 /// Tries some more seeds.
-fn go_on(
-    resolved: &Resolved,
-    search: &mut Search,
-    limit: u64,
-    bar: &ProgressBar,
-) -> Result<(), CliError> {
+fn go_on(run: &Run, search: &mut Search, limit: u64, bar: &ProgressBar) -> Result<()> {
     let from = search.from + search.tried;
     let seeds = from..from + CHUNK.min(limit - search.tried);
-    let subject = &resolved.subject;
+    let subject = &run.subject;
     let progress = || bar.inc(1);
-    let found = search::first(subject, &resolved.case, seeds, 0, &is_caught, &progress)?;
+    let found = search::first(subject, &run.case, seeds, 0, &is_caught, &progress)?;
     search.tried += found.tried;
     search.events += found.events;
     match found.hit {
@@ -280,16 +300,16 @@ fn go_on(
             search.caught_by = Some(finder(&report));
             search.digest = report.digest;
         }
-        None => search.digest = run(resolved, search.last_seed())?.digest,
+        None => search.digest = run.report(search.last_seed())?.digest,
     }
     Ok(())
 }
 
-/// The run of another seed.
-pub(super) fn run(resolved: &Resolved, seed: u64) -> Result<Report, CliError> {
-    let mut case = resolved.case.clone();
-    case.seed = seed;
-    Ok(resolved.subject.run(&case, &RunOptions::default())?)
+/// As for `orrery bugs --verify`, a bug counts as caught only by an invariant, a checker or a goal, and never by a panic.
+fn is_caught(report: &Report) -> bool {
+    let kind = report.violation.as_ref().map(|failure| failure.kind);
+    report.verdict == Verdict::Fail
+        && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
 }
 
 fn finder(report: &Report) -> String {

@@ -1,9 +1,9 @@
 //! Measures the duration of a run. The run itself cannot read it.
 
-use orrery_harness::workloads::{Prepared, Work};
+use orrery_measure::workloads::{Prepared, Work};
 use orrery_sim::text::{decimal, in_seconds};
 
-use crate::cli::clocks::cpu_ns;
+use crate::clocks::cpu_ns;
 
 /// The result of a run and its cost.
 #[derive(Clone, Copy, Debug)]
@@ -14,8 +14,8 @@ pub(super) struct Reading {
 
 /// How long something took.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Cost {
-    pub(super) wall_ns: u64,
+struct Cost {
+    wall_ns: u64,
     /// User and system time of this process.
     cpu_ns: u64,
 }
@@ -28,22 +28,13 @@ pub(super) fn measure(prepared: Prepared, messages: u64) -> Reading {
 
 /// Runs `work` and measures it.
 #[expect(clippy::disallowed_types, reason = "what a run costs is told beside it, not in it")]
-pub(super) fn cost<T>(work: impl FnOnce() -> T) -> (T, Cost) {
+fn cost<T>(work: impl FnOnce() -> T) -> (T, Cost) {
     let (started, cpu) = (std::time::Instant::now(), cpu_ns());
     let done = work();
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     // If the processor time is unknown, the wall clock time replaces it.
     let cpu_ns = cpu_ns().zip(cpu).map_or(wall_ns, |(end, start)| end.saturating_sub(start));
     (done, Cost { wall_ns, cpu_ns })
-}
-
-impl Cost {
-    /// The fields for a JSON object, with the memory used.
-    pub(super) fn json(self) -> String {
-        let [wall, cpu] = [self.wall_ns, self.cpu_ns].map(|nanos| in_seconds(nanos, 6));
-        let memory = peak_memory_kb();
-        format!("\"wall_seconds\":{wall},\"cpu_seconds\":{cpu},\"max_rss_kb\":{memory}")
-    }
 }
 
 impl Reading {

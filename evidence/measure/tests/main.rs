@@ -1,0 +1,4 @@
+//! The tests of the workloads and of the program, except those that count memory.
+
+mod speed;
+mod workloads;
