@@ -1,10 +1,14 @@
 //! The tests of the command line and the debugger, in one program: each program links everything.
+//!
+//! The tests of `course` and `process` lie beside those crates, and are modules of this program. They start the program
+//! `orrery`, which cargo keeps current only for the tests of this package.
 
 #![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 
 mod advice;
 mod cli;
 mod counterexamples;
+#[path = "../../course/tests/coursework/mod.rs"]
 mod coursework;
 mod docs;
 mod editor;
@@ -18,6 +22,7 @@ mod names;
 mod nodes;
 mod outputs;
 mod pasted;
+#[path = "../../process/tests/processes/mod.rs"]
 mod processes;
 #[cfg(unix)]
 mod python;

@@ -1,5 +1,5 @@
 //! No useless node passes a property that should notice it, however the library makes the verdict. A correct node passes all.
-//! `tui/tests/processes/useless_nodes.rs` does the same with the commands.
+//! `process/tests/processes/useless_nodes.rs` does the same with the commands.
 
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};

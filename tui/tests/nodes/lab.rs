@@ -12,7 +12,7 @@ const TWINS: &str = "cp -R raft wrong && sed 's/rf.mistake == allLead/rf.own.end
 #[test]
 #[ignore = "needs Go"]
 fn a_go_lab() {
-    let folder = Folder::new("nodes-lab", "tui/tests/processes/go/lab");
+    let folder = Folder::new("nodes-lab", "process/tests/processes/go/lab");
     folder.run(TWINS, 0, &[]);
     let catches = |line: &str, code| folder.run(line, code, &["Election Safety"]);
     let twins = |tool: &str, code| {

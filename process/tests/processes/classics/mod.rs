@@ -4,7 +4,7 @@
 
 use super::support::Folder;
 
-const FOLDER: &str = "tui/tests/processes/classics";
+const FOLDER: &str = "process/tests/processes/classics";
 /// Each mistake, with the rule that it violates as a node and as a Linux program.
 const MISTAKES: [(&str, &str, &str); 6] = [
     ("retry_without_key", "times > 1", "times > 1"),

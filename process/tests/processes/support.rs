@@ -17,7 +17,7 @@ impl Folder {
 
     pub(crate) fn python(name: &str) -> Self {
         let folder = Self::new(name, "process/libraries/python");
-        folder.run("cp \"$ROOT\"/tui/tests/processes/*.py .", 0, &[]);
+        folder.run("cp \"$ROOT\"/process/tests/processes/*.py .", 0, &[]);
         folder
     }
 

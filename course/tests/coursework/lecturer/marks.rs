@@ -96,7 +96,7 @@ fn a_saved_result_of_an_earlier_release_is_read_and_tested_again() {
     let class = Class::new("hidden_factor = 1");
     class.submit("ada", "pass");
     class.grade();
-    class.write("earlier.json", include_str!("../../released/saved-result.json"));
+    class.write("earlier.json", include_str!("../../../../tui/tests/released/saved-result.json"));
     class.shell("cp earlier.json marks/saved-results/????????????????????????????????.json");
     assert_has(
         &class.assert_marks(0, "ada,10,100"),

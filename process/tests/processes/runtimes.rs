@@ -10,7 +10,7 @@ const CACHE: &str = "export XDG_CACHE_HOME=\"$PWD/cache\";";
 #[cfg_attr(feature = "wasmtime", ignore = "needs Go")]
 fn reports_are_equal_on_both_runtimes() {
     let folder = Folder::new("runtimes", "process/unmodified/go");
-    folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
+    folder.run("cp -R \"$ROOT\"/process/tests/processes/go/. .", 0, &[]);
     folder.run(
         "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm ./styles",
         0,

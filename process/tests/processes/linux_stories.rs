@@ -34,7 +34,7 @@ fn each_file_that_a_crash_has_taken_from_is_named() {
 }
 
 fn queue(name: &str, plan: &str) -> Folder {
-    let folder = Folder::new(&format!("linux-{name}"), "tui/tests/processes/queue");
+    let folder = Folder::new(&format!("linux-{name}"), "process/tests/processes/queue");
     let scenario = folder.read("scenario.toml");
     folder.write("scenario.toml", &format!("{scenario}plan = {plan}"));
     folder
@@ -96,7 +96,7 @@ serve()";
 #[test]
 #[ignore = "needs tracing"]
 fn a_short_way_of_a_value_is_whole() {
-    let folder = Folder::new("linux-double-booking", "tui/tests/processes/double-booking");
+    let folder = Folder::new("linux-double-booking", "process/tests/processes/double-booking");
     folder.run("orrery run scenario.toml", 1, &["charge_first", "charge_again"]);
     folder.write("bank.py", &folder.read("bank.py").replace(" poll charge_again ", " poll "));
     folder.run("orrery run scenario.toml", 0, &[]);
@@ -105,7 +105,7 @@ fn a_short_way_of_a_value_is_whole() {
 #[test]
 #[ignore = "needs tracing"]
 fn a_long_way_of_a_value_keeps_what_lies_next_to_a_fault() {
-    let folder = Folder::new("linux-long-way", "tui/tests/processes/double-booking");
+    let folder = Folder::new("linux-long-way", "process/tests/processes/double-booking");
     let verbs = format!("{0}charge_first charge_again {0}", "poll ".repeat(10));
     let program = folder.read("bank.py").replace("charge_first poll charge_again ", &verbs);
     // The pause comes after the 13th message with the value, which is the first charge.
@@ -120,7 +120,7 @@ fn a_long_way_of_a_value_keeps_what_lies_next_to_a_fault() {
 #[test]
 #[ignore = "needs tracing"]
 fn a_value_of_one_digit_is_followed() {
-    let folder = Folder::new("linux-lost-handout", "tui/tests/processes/lost-handout");
+    let folder = Folder::new("linux-lost-handout", "process/tests/processes/lost-handout");
     folder.run("orrery run scenario.toml", 1, &["handout"]);
 }
 

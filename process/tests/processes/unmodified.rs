@@ -9,7 +9,7 @@ const IDS: &str = "maelstrom/unique-ids --node-count 2 --time-limit 2 --turns";
 #[track_caller]
 fn go(name: &str) -> Folder {
     let folder = Folder::new(name, "process/unmodified/go");
-    folder.run("cp -R \"$ROOT\"/tui/tests/processes/go/. .", 0, &[]);
+    folder.run("cp -R \"$ROOT\"/process/tests/processes/go/. .", 0, &[]);
     folder
 }
 
@@ -133,7 +133,7 @@ fn a_file_that_is_no_program_for_wasi_is_refused() {
 #[test]
 #[ignore = "needs Node.js"]
 fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
-    let folder = Folder::new("node js", "tui/tests/processes/js");
+    let folder = Folder::new("node js", "process/tests/processes/js");
     // Each run also repeats its turns in new processes, and compares them.
     for style in ["interval", "promises", "busy"] {
         digest(&folder, &format!("{BROADCAST} --bin 'node styles.mjs {style}'"));
@@ -151,7 +151,7 @@ fn timers_promises_dates_and_random_numbers_of_node_js_follow_the_seed() {
 #[test]
 #[ignore = "needs Node.js"]
 fn a_call_of_node_js_is_simulated_or_named() {
-    let folder = Folder::new("node-calls", "tui/tests/processes/js");
+    let folder = Folder::new("node-calls", "process/tests/processes/js");
     for (arguments, code, part) in [
         ("stdin file timers", 0, "pass"),
         ("read write immediates", 0, "pass"),

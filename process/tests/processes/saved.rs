@@ -87,7 +87,7 @@ fn only_the_saved_rule_still_fails() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_file_without_a_version_opens_and_one_of_a_later_version_says_so() {
     let folder = store("saved-versions");
-    folder.write("f.toml", include_str!("../released/saved-failure.toml"));
+    folder.write("f.toml", include_str!("../../../tui/tests/released/saved-failure.toml"));
     folder.run("mkdir other; cd other; orrery run ../f.toml", 1, &["linearizability (Herlihy"]);
     folder.write("node.py", &fixed());
     folder.run("orrery run f.toml", 0, &["no longer fails"]);

@@ -7,7 +7,7 @@ use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};
 
-const FIXTURE: &str = "tui/tests/processes/go/kv";
+const FIXTURE: &str = "process/tests/processes/go/kv";
 /// The response to a request at 100 ms is lost.
 const LOST_RESPONSE: &str = r#"{ name = "loss", at = "99ms", disturb = { from = "n1", loss = "100%" } }, { at = "150ms", heal = "loss" }"#;
 const RESTART: &str = r#"{ at = "500ms", crash = "n1" }, { at = "510ms", restart = "n1" }"#;
@@ -251,7 +251,7 @@ fn a_lost_wake_up_is_found_and_told() {
 #[test]
 #[ignore = "needs Go"]
 fn raft_is_tested_first_and_again_only_after_a_change() {
-    let folder = Folder::new("kv-raft", "tui/tests/processes/go/lab");
+    let folder = Folder::new("kv-raft", "process/tests/processes/go/lab");
     // This service does not compile, so each test ends after Raft.
     folder.run("mkdir kvraft; echo 'package kvraft; func MakeClerk(' >kvraft/client.go", 0, &[]);
     let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft; orrery test --seeds 1";

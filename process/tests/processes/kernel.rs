@@ -7,7 +7,7 @@ use super::support::Folder;
 const NOTE: &str = "`kernel_revision` has no effect";
 
 fn folder(name: &str) -> Folder {
-    Folder::new(&format!("kernel-{name}"), "tui/tests/processes/kernel")
+    Folder::new(&format!("kernel-{name}"), "process/tests/processes/kernel")
 }
 
 #[test]
@@ -36,8 +36,8 @@ fn a_server_that_release_0_2_0_has_written_runs() {
 #[test]
 #[ignore = "needs tracing"]
 fn failures_of_earlier_kernels_still_fail_by_their_rule() {
-    let folder = Folder::new("kernel-saved", "tui/tests/processes/classics/machines");
-    folder.run(r#"cp "$ROOT"/tui/tests/processes/kernel/saved/* ."#, 0, &[]);
+    let folder = Folder::new("kernel-saved", "process/tests/processes/classics/machines");
+    folder.run(r#"cp "$ROOT"/process/tests/processes/kernel/saved/* ."#, 0, &[]);
     for (name, rule) in [
         ("ack_before_sync-2", "linearizability"),
         ("ack_before_sync-3", "linearizability"),

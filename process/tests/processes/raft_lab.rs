@@ -7,7 +7,7 @@ use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};
 
-const FIXTURE: &str = "tui/tests/processes/go/lab";
+const FIXTURE: &str = "process/tests/processes/go/lab";
 
 /// For each mistake of the fixture: the rule that it violates, and a part of the facts or the story.
 const TWINS: [(&str, &str); 18] = [
@@ -151,7 +151,7 @@ fn bad_input_gets_one_clear_message() {
 #[test]
 #[ignore = "needs Go"]
 fn a_module_with_goroutines_gets_its_journal_back() {
-    Folder::new("go-journal", "tui/tests/processes/go/journal").run(
+    Folder::new("go-journal", "process/tests/processes/go/journal").run(
         "orrery run restart.toml",
         0,
         &[],
@@ -161,7 +161,7 @@ fn a_module_with_goroutines_gets_its_journal_back() {
 #[test]
 #[ignore = "needs Go"]
 fn a_crash_erases_only_a_vote_that_was_never_sent() {
-    let folder = Folder::new("lab-crashes", "tui/tests/processes/go/votes");
+    let folder = Folder::new("lab-crashes", "process/tests/processes/go/votes");
     folder.run("orrery run late-vote.toml", 0, &[]);
     folder.run("orrery run two-winners.toml", 1, &["a term has two leaders"]);
     folder.run("orrery run unsent-vote.toml", 0, &[]);
@@ -170,7 +170,7 @@ fn a_crash_erases_only_a_vote_that_was_never_sent() {
 #[test]
 #[ignore = "needs Go"]
 fn a_lab_of_2017_runs_and_a_long_delay_exposes_its_stale_check() {
-    let folder = format!("{ROOT}/tui/tests/processes/go/relock");
+    let folder = format!("{ROOT}/process/tests/processes/go/relock");
     let layout = Layout::around(folder.as_ref()).unwrap().unwrap();
     let subject = orrery_process::subject();
     let registry = Registry::default().with(subject.clone());

@@ -1,4 +1,6 @@
 //! Nodes that are programs, as users run them. The tests need `python3`.
+//!
+//! They start the program `orrery`, so `tui/tests/main.rs` includes them, and `CARGO_MANIFEST_DIR` is the folder `tui`.
 #![cfg(unix)]
 
 mod administration;

@@ -3,7 +3,7 @@
 use super::support::Folder;
 
 fn folder(name: &str) -> Folder {
-    let folder = Folder::new(&format!("tcp-{name}"), "tui/tests/processes/tcp");
+    let folder = Folder::new(&format!("tcp-{name}"), "process/tests/processes/tcp");
     folder.run("cc peer.c -o peer", 0, &[]);
     folder
 }

@@ -1,6 +1,0 @@
-//! Coursework, as students, authors and lecturers meet it.
-#![cfg(unix)]
-
-mod lecturer;
-mod rust_library;
-mod student;
