@@ -1,6 +1,6 @@
 //! The trait that a test implements.
 
-use orrery::internal::sim::{Data, NodeId};
+use orrery_sim::{Data, NodeId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::rc::Rc;
 
-use orrery::internal::sim::erased::AnyData;
-use orrery::internal::sim::groups::Groups;
-use orrery::internal::sim::{Data, Ending, NodeId, OperationId};
 use orrery_kernel::{Boot, Effect, wakeups};
+use orrery_sim::erased::AnyData;
+use orrery_sim::groups::Groups;
+use orrery_sim::{Data, Ending, NodeId, OperationId};
 use tokio::sync::mpsc;
 
 use crate::kernel;

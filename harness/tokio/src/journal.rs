@@ -2,8 +2,8 @@
 
 use std::io::{self, ErrorKind};
 
-use orrery::internal::sim::journal::DiskError;
 use orrery_kernel::wire::{Bytes, Record};
+use orrery_sim::journal::DiskError;
 use tokio::sync::oneshot;
 
 use crate::kernel;

@@ -30,9 +30,9 @@ mod runtime;
 mod stack;
 mod upgrade;
 
-use orrery::internal::harness::Testable;
-use orrery::internal::harness::property::{Adapter, PropertyTest, secs};
 use orrery::prelude::{Just, prop_oneof};
+use orrery_harness::Testable;
+use orrery_harness::property::{Adapter, PropertyTest, secs};
 
 pub use app::{App, FileSystem};
 pub use host::{Host, Refusal};
@@ -61,7 +61,7 @@ pub type Result<T = (), E = Error> = std::result::Result<T, E>;
 
 /// An [`App`] as a node of Orrery. It dereferences to the app's [`View`](App::View). TCP needs links that are connections,
 /// which [`sweep`] sees to.
-pub type Hosted<A> = orrery::internal::sim::Replayed<Process<A>>;
+pub type Hosted<A> = orrery_sim::Replayed<Process<A>>;
 
 const HANG: &str = "The node's thread is blocked, or it computes without an `.await`. All tasks of a node share this thread, \
     and no time passes until they wait.\n\

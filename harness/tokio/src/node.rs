@@ -5,11 +5,11 @@ use std::ops::Deref;
 use std::panic::AssertUnwindSafe;
 use std::sync::{LazyLock, Mutex, PoisonError};
 
-use orrery::internal::sim::journal::{Damaged, DiskError};
-use orrery::internal::sim::{Context, Labelled, Node, NodeId, OperationId, Position, Start};
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Wake, Wire};
 use orrery_kernel::{Input, crash, label};
+use orrery_sim::journal::{Damaged, DiskError};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Position, Start};
 use serde::{Serialize, Serializer};
 
 use crate::runner::{Failure, Placement, Runner, Turn};
@@ -196,7 +196,7 @@ impl<A: App, P> Serialize for Process<A, P> {
 
 #[cfg(test)]
 mod tests {
-    use orrery::internal::harness::property::kernel as harness;
+    use orrery_harness::property::kernel as harness;
     use orrery_kernel::driver::probes;
 
     #[test]

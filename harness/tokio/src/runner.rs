@@ -4,7 +4,7 @@ use std::any::Any;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
-use orrery::internal::harness::property::kernel::NodeFailure;
+use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::{Boot, Clocks, Effect, Input};
 
 use crate::App;

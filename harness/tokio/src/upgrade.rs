@@ -1,7 +1,7 @@
 //! Two programs as the versions of one node.
 
-use orrery::internal::harness::upgrade::Versioned;
-use orrery::internal::sim::NodeId;
+use orrery_harness::upgrade::Versioned;
+use orrery_sim::NodeId;
 use serde::Serialize;
 
 use crate::{App, FileSystem, Host, Result};

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use orrery_tokio::orrery::internal::sim::{Law, Node, Order, Protocol, Setup, World, testing};
+use orrery_sim::{Law, Node, Order, Protocol, Setup, World, testing};
 use orrery_tokio::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};

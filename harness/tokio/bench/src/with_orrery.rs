@@ -1,7 +1,7 @@
 //! Runs a workload on Orrery's engine. Nodes are sealed, and record their calls for stepping back.
 
+use orrery_sim::{Law, Order, Setup, World, testing};
 use orrery_tokio::net;
-use orrery_tokio::orrery::internal::sim::{Law, Order, Setup, World, testing};
 use orrery_tokio::prelude::*;
 
 use crate::{Program, Workload, unchanged};

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use orrery_tokio::orrery::internal::sim::{Setup, World, testing};
+use orrery_sim::{Setup, World, testing};
 use orrery_tokio::prelude::*;
 
 const SECOND: Duration = Duration::from_secs(1);

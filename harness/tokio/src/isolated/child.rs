@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use orrery::internal::harness::property::kernel::NodeFailure;
+use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::scheduler::Scheduler;
 use orrery_kernel::wire::Record;
 use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, earlier};

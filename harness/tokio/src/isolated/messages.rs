@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 
-use orrery::internal::harness::property::kernel::NodeFailure;
-use orrery::internal::sim::erased::AnyData;
-use orrery::internal::sim::groups::{Groups, NodeGroup};
-use orrery::internal::sim::journal::DiskError;
-use orrery::internal::sim::{ClientId, Ending, NodeId, OperationId, Position};
+use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
 use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Tree};
+use orrery_sim::erased::AnyData;
+use orrery_sim::groups::{Groups, NodeGroup};
+use orrery_sim::journal::DiskError;
+use orrery_sim::{ClientId, Ending, NodeId, OperationId, Position};
 
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;

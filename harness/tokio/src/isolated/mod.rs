@@ -19,9 +19,9 @@ mod threads;
 mod value;
 pub(crate) mod view;
 
-use orrery::internal::harness::property::{Adapter, PropertyTest};
-use orrery::internal::sim::{Data, Member, Replayed};
+use orrery_harness::property::{Adapter, PropertyTest};
 use orrery_kernel::wire::Wire;
+use orrery_sim::{Data, Member, Replayed};
 use serde::de::DeserializeOwned;
 
 use crate::{App, Process};

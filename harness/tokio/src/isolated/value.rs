@@ -2,8 +2,8 @@
 
 use std::any::type_name;
 
-use orrery::internal::sim::Data;
-use orrery::internal::sim::erased::AnyData;
+use orrery_sim::Data;
+use orrery_sim::erased::AnyData;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -33,6 +33,6 @@ pub use stream::TcpStream;
 pub use udp::UdpSocket;
 
 /// The address of a node: 240.0.0.1 for `n1`.
-pub const fn ip(node: orrery::internal::sim::NodeId) -> std::net::IpAddr {
+pub const fn ip(node: orrery_sim::NodeId) -> std::net::IpAddr {
     orrery_kernel::ip(node)
 }

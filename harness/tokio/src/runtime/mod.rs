@@ -25,8 +25,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use orrery::internal::sim::NodeId;
 use orrery_kernel::{Boot, Clocks, Input, draw_delay, earlier};
+use orrery_sim::NodeId;
 use tokio::runtime::Builder;
 use tokio::task::LocalSet;
 

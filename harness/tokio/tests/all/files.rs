@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::plan::{Action, DiskFault};
+use orrery_sim::testing::{at, crash, item, node, restart};
+use orrery_sim::{Node, Probability, World};
 use orrery_tokio::fs::{self, File};
-use orrery_tokio::orrery::internal::sim::plan::{Action, DiskFault};
-use orrery_tokio::orrery::internal::sim::testing::{at, crash, item, node, restart};
-use orrery_tokio::orrery::internal::sim::{Node, Probability, World};
 use tokio::io::AsyncWriteExt;
 
 use crate::support::{N1, Program, diaries, diary, program, run_until, say, setup, sleep};

@@ -5,8 +5,8 @@ use std::future::ready;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant, SystemTime};
 
+use orrery_sim::{Clock, World};
 use orrery_tokio::net::UdpSocket;
-use orrery_tokio::orrery::internal::sim::{Clock, World};
 use orrery_tokio::prelude::*;
 
 use crate::support::{

@@ -7,9 +7,9 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::FileExt;
 use std::time::{Duration, Instant};
 
-use orrery_tokio::orrery::internal::sim::plan::Item;
-use orrery_tokio::orrery::internal::sim::testing::{at, crash, cut, heal, item, restart};
-use orrery_tokio::orrery::internal::sim::{Order, Probability, Setup, World};
+use orrery_sim::plan::Item;
+use orrery_sim::testing::{at, crash, cut, heal, item, restart};
+use orrery_sim::{Order, Probability, Setup, World};
 use orrery_tokio::prelude::*;
 use rustix::net::sockopt;
 use serde::Serialize;
@@ -158,8 +158,7 @@ fn a_sweep_has_runs_in_which_a_stream_outlasts_a_partition_and_others() {
             .built();
         assert!((0..20).any(|seed| {
             case.seed = seed;
-            let report =
-                subject.run(&case, &orrery::internal::harness::RunOptions::default()).unwrap();
+            let report = subject.run(&case, &orrery_harness::RunOptions::default()).unwrap();
             report.violation.is_some_and(|violation| violation.rule == "other")
         }));
     }

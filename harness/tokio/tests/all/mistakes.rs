@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use orrery_tokio::orrery::internal::sim::plan::Item;
-use orrery_tokio::orrery::internal::sim::testing::{crash, cut, heal, item, restart};
-use orrery_tokio::orrery::internal::sim::{DurationRange, Law, World};
+use orrery_sim::plan::Item;
+use orrery_sim::testing::{crash, cut, heal, item, restart};
+use orrery_sim::{DurationRange, Law, World};
 use orrery_tokio::prelude::*;
 use tokio::fs::{self, File};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

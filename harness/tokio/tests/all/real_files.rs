@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use orrery_tokio::orrery::internal::sim::testing::{crash, item, restart};
+use orrery_sim::testing::{crash, item, restart};
 use orrery_tokio::prelude::*;
 
 use crate::support::{Folder, assert_has};

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use orrery::internal::harness::Testable;
+use orrery_harness::Testable;
 use orrery_tokio::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};

@@ -1,9 +1,9 @@
 //! TCP and UDP.
 
+use orrery_sim::plan::{Action, Cut};
+use orrery_sim::testing::{cut, heal, hold, item};
+use orrery_sim::{DurationRange, Law, Probability, World};
 use orrery_tokio::net::{TcpListener, TcpStream, UdpSocket, lookup_host};
-use orrery_tokio::orrery::internal::sim::plan::{Action, Cut};
-use orrery_tokio::orrery::internal::sim::testing::{cut, heal, hold, item};
-use orrery_tokio::orrery::internal::sim::{DurationRange, Law, Probability, World};
 use orrery_tokio::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::Instant;

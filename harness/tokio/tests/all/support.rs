@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::pin::Pin;
 use std::time::Duration;
 
-use orrery_tokio::orrery::internal::sim::plan::Item;
-use orrery_tokio::orrery::internal::sim::{Law, Node, Order, Setup, World, testing};
+use orrery_sim::plan::Item;
+use orrery_sim::{Law, Node, Order, Setup, World, testing};
 use orrery_tokio::prelude::*;
 use serde::{Serialize, Serializer};
 

@@ -1,11 +1,11 @@
 //! Clients, the hunt, sessions and recordings work on hosted programs.
 
+use orrery_harness::Session;
+use orrery_harness::recording::{self, RecordedSession, Source};
+use orrery_sim::World;
+use orrery_sim::client::HistoryKind;
+use orrery_sim::testing::{item, request};
 use orrery_tokio::net::{TcpListener, TcpStream};
-use orrery_tokio::orrery::internal::harness::Session;
-use orrery_tokio::orrery::internal::harness::recording::{self, RecordedSession, Source};
-use orrery_tokio::orrery::internal::sim::World;
-use orrery_tokio::orrery::internal::sim::client::HistoryKind;
-use orrery_tokio::orrery::internal::sim::testing::{item, request};
 use orrery_tokio::prelude::*;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
@@ -125,8 +125,8 @@ fn a_claim_after_the_faults_needs_no_further_event() {
 /// `n1` sends nothing after a restart. Without the restart, `n2` would time out too, but that is no bug.
 #[test]
 fn a_late_assertion_shrinks_to_faults_that_end() {
-    use orrery_tokio::orrery::internal::sim::plan::Action;
-    use orrery_tokio::orrery::internal::sim::testing::{crash, node, restart};
+    use orrery_sim::plan::Action;
+    use orrery_sim::testing::{crash, node, restart};
     let program = program!(|host| {
         let socket = orrery_tokio::net::UdpSocket::bind("0.0.0.0:9").await?;
         sleep(500).await;

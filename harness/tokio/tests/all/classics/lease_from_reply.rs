@@ -1,7 +1,7 @@
 //! A worker counts its lease from the arrival of the grant, so a late grant outlasts the lease at the server. The
 //! twin counts from the time at which it sent the request.
 
-use orrery::internal::harness::Testable;
+use orrery_harness::Testable;
 use orrery_tokio::prelude::*;
 
 use super::Config;

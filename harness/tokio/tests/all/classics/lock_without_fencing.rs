@@ -4,7 +4,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
-use orrery::internal::harness::Testable;
+use orrery_harness::Testable;
 use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery::internal::harness::Testable;
+use orrery_harness::Testable;
 use orrery_tokio::prelude::*;
 use tokio::time::error::Elapsed;
 

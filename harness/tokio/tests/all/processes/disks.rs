@@ -5,10 +5,10 @@ use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::thread::sleep;
 
-use orrery::internal::harness::RunOptions;
-use orrery::internal::sim::plan::{Action, DiskFault, Item, Target};
-use orrery::internal::sim::testing::{at, item};
-use orrery::internal::sim::{Probability, Setup, World};
+use orrery_harness::RunOptions;
+use orrery_sim::plan::{Action, DiskFault, Item, Target};
+use orrery_sim::testing::{at, item};
+use orrery_sim::{Probability, Setup, World};
 use orrery_tokio::FileSystem;
 use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};

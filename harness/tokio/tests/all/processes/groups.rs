@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::Write;
 use std::net::TcpListener;
 
-use orrery::internal::harness::Testable;
-use orrery::internal::harness::property::faults::Faults;
+use orrery_harness::Testable;
+use orrery_harness::property::faults::Faults;
 use orrery_tokio::prelude::*;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;

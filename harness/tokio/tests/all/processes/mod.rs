@@ -17,9 +17,9 @@ use std::pin::Pin;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use orrery::internal::sim::plan::Item;
-use orrery::internal::sim::testing::{at, crash, item, restart};
-use orrery::internal::sim::{Law, Order, Setup, World};
+use orrery_sim::plan::Item;
+use orrery_sim::testing::{at, crash, item, restart};
+use orrery_sim::{Law, Order, Setup, World};
 use orrery_tokio::prelude::*;
 
 type Main = fn(Host<Named>) -> Pin<Box<dyn Future<Output = Result>>>;

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::rc::Rc;
 
-use orrery::internal::harness::Testable;
+use orrery_harness::Testable;
 use orrery_tokio::net::UdpSocket;
 use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};

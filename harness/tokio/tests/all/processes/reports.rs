@@ -14,7 +14,7 @@ programs!(silent_hook, exiting_hook, waiting_hook, cancels, gives_up, deadlocks)
 /// The facts of the failure of the first seed.
 fn facts(test: PropertyTest<Isolated<Named>>) -> String {
     let (subject, case) = test.built();
-    let report = subject.run(&case, &orrery::internal::harness::RunOptions::default()).unwrap();
+    let report = subject.run(&case, &orrery_harness::RunOptions::default()).unwrap();
     report.violation.expect("the run fails").facts.join("\n")
 }
 

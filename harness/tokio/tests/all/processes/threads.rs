@@ -182,7 +182,7 @@ fn only_a_test_with_pauses_has_long_preemptions() {
 
 #[test]
 fn a_long_preemption_in_a_start_repeats() {
-    use orrery::internal::sim::{Probability, plan::Action, testing::item};
+    use orrery_sim::{Probability, plan::Action, testing::item};
     let always =
         Action::Buggify { site: "long-preemption".into(), share: Probability::ratio(1, 1) };
     calm("logs_between_locks")
