@@ -62,7 +62,7 @@
 //    Declare the bug with `bugs!`, in that file or in the module `bugs`, and name it there: `use R7 as LONGER_LOG_WINS;`. Functions that
 //    only bugs call belong in `variants.rs`. The bug's name and id must be unique among all protocols, and `orrery bugs` lists those in use.
 //    Name its scenario in `found_by`, and try it with `orrery run SCENARIO --bug ID`. If clients cannot see the violation of an invariant,
-//    list that invariant in `Monitor::inner_rules`, and add a run that shows the bug's harm to `tui/src/cli/bugs/harms/runs.rs`.
+//    list that invariant in `Monitor::inner_rules`, and add a run that shows the bug's harm to `tui/cli/src/bugs/harms/runs.rs`.
 
 #![forbid(unsafe_code)]
 

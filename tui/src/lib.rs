@@ -112,19 +112,9 @@
 
 #![forbid(unsafe_code)]
 
-mod arguments;
-
-#[cfg(feature = "cli")]
-mod cli;
-mod export;
 pub mod harness;
-#[doc(hidden)]
-pub mod internal;
 pub mod scenarios;
 pub mod sim;
-#[cfg(not(target_family = "wasm"))]
-mod terminal;
-mod ui;
 
 #[cfg(not(target_family = "wasm"))]
 use orrery_harness::{
@@ -134,7 +124,7 @@ use orrery_harness::{
 
 #[cfg(feature = "cli")]
 #[doc(inline)]
-pub use cli::{Cli, CommandLine};
+pub use orrery_cli::{Cli, CommandLine};
 #[doc(inline)]
 pub use orrery_harness::node;
 #[cfg(feature = "real")]
@@ -153,15 +143,7 @@ pub mod prelude {
 #[cfg(not(target_family = "wasm"))]
 #[track_caller]
 pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
-    let view = move |mut session: Box<dyn orrery_harness::Session>| {
-        session.complete();
-        // A failed assertion of the test itself violates no rule of the run.
-        let has_violation = session.report().violation.is_some();
-        let place = if has_violation { ui::Place::Violation } else { ui::Place::End };
-        let options = ui::Options { start_at: Some(place), ..ui::Options::from_environment() };
-        let shown = ui::run_in_test(session, &options);
-        shown.map_err(|error| error.to_string())
-    };
+    let view = |session| orrery_debugger::show_failure(session).map_err(|error| error.to_string());
     let test = orrery_harness::sweep(config).viewer(std::sync::Arc::new(view));
     test.saves_with(orrery_scenarios::write_test_failure, orrery_scenarios::read_test_failure)
 }

@@ -1,7 +1,7 @@
 //! The program accepts every command and every name that it proposes, and the table of a comparison counts what it says.
 
 use orrery::Cli;
-use orrery::internal::cli::Exit;
+use orrery_cli::Exit;
 use orrery_scenarios::Catalogue;
 
 use crate::support::{err, has, scratch};
@@ -32,7 +32,7 @@ impl Shell {
     /// Executes a line that the program has proposed, and returns its exit code.
     fn follow(&mut self, line: &str) -> Exit {
         let words = ["orrery".into()].into_iter().chain(shlex::split(line).unwrap());
-        let is_well_formed = orrery::internal::cli::grammar().try_get_matches_from(words).is_ok();
+        let is_well_formed = orrery_cli::grammar().try_get_matches_from(words).is_ok();
         let (exit, text) = match line.split_once(' ').unwrap_or((line, "")) {
             // The debugger needs a terminal. It takes the arguments of `run`, and can open a violation if that run has one.
             ("tui", arguments) if !arguments.contains(".orrery") => {

@@ -2,10 +2,10 @@
 //! Run with `cargo bench --manifest-path evidence/benches/tui/Cargo.toml --bench frame`.
 
 use divan::Bencher;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::update;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::update;
 use orrery_scenarios::{Catalogue, registry};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

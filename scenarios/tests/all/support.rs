@@ -50,7 +50,7 @@ pub(crate) fn run(case: &Case) -> Report {
 
 /// The id of each planted bug, and the committed token of a run that catches it.
 pub(crate) fn bug_tokens() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let lines = include_str!("../../../tui/bug-tokens.txt").lines();
+    let lines = include_str!("../../../tui/cli/bug-tokens.txt").lines();
     lines.map(|line| line.split_once(' ').expect(line))
 }
 

@@ -1,8 +1,8 @@
 //! The tables of `docs/reference/commands.md`, from the declarations that the help shows.
 
-use clap::{Arg, Command, ValueEnum as _};
-use orrery::internal::cli::grammar;
-use orrery::internal::export::Format;
+use clap::{Arg, Command};
+use orrery_cli::grammar;
+use orrery_debugger::export::Format;
 use serde_json::Value as Json;
 
 use super::generated::{assert_current, code, codes, sentence, table};
@@ -164,12 +164,12 @@ fn the_shared_options_are_current() {
 #[test]
 fn the_formats_of_exports_are_current() {
     let row = |format: &Format| {
-        let value = format.to_possible_value().unwrap();
+        let (name, summary) = format.name_and_summary();
         let limit = format.event_limit().map_or("no limit".into(), |limit| limit.to_string());
-        [code(value.get_name()), sentence(&value.get_help().unwrap().to_string()), limit]
+        [code(name), sentence(summary), limit]
     };
     assert_current("formats", |_| {
-        table(["format", "what it writes", "most events"], Format::value_variants().iter().map(row))
+        table(["format", "what it writes", "most events"], Format::ALL.iter().map(row))
     });
 }
 

@@ -1,6 +1,6 @@
 //! The tables of `docs/reference/keys.md`, from the table that the debugger obeys.
 
-use orrery::internal::ui::keys::{Binding, Context, Group, KEYS};
+use orrery_debugger::keys::{Binding, Context, Group, KEYS};
 
 use super::generated::{assert_current, codes, sentence, table};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery::internal::cli::{VARIABLES, Variable, VariableGroup};
+use orrery_cli::{VARIABLES, Variable, VariableGroup};
 
 use super::generated::{assert_current, codes, table};
 use super::product_sources;
@@ -27,13 +27,13 @@ fn the_declared_variables_are_those_of_the_code() {
     let declared: BTreeSet<&str> = variables.flat_map(|it| it.names).copied().collect();
     let is_name = |text: &&str| text.chars().all(|it| it.is_ascii_uppercase() || it == '_');
     let mut named = BTreeSet::new();
-    for path in product_sources().iter().filter(|path| !path.ends_with("cli/variables.rs")) {
+    for path in product_sources().iter().filter(|path| !path.ends_with("cli/src/variables.rs")) {
         let source = std::fs::read_to_string(path).unwrap();
         named.extend(source.split('"').filter(is_name).map(String::from));
     }
     for name in named.iter().filter(|name| name.starts_with("ORRERY_")) {
         let is_known = declared.contains(&**name) || NOT_FOR_USERS.contains(&&**name);
-        assert!(is_known, "declare {name} in tui/src/cli/variables.rs");
+        assert!(is_known, "declare {name} in tui/cli/src/variables.rs");
     }
     for name in declared {
         assert!(named.contains(name), "no crate names {name}: delete its declaration");

@@ -335,7 +335,7 @@ fn with_current_tokens(text: &str, catalogue: &Catalogue) -> String {
 fn the_tokens_in_the_manual_and_of_planted_bugs_are_todays() {
     let catalogue = Catalogue::builtin();
 
-    for path in pages().into_iter().chain([root().join("tui/bug-tokens.txt")]) {
+    for path in pages().into_iter().chain([root().join("tui/cli/bug-tokens.txt")]) {
         let text = std::fs::read_to_string(&path).unwrap();
         let current = with_current_tokens(&text, &catalogue);
         if must_update() && current != text {

@@ -51,7 +51,7 @@ fn output_options(command: &clap::Command, words: &str) -> Vec<String> {
 
 #[test]
 fn every_option_that_names_an_output_has_a_trial() {
-    let mut declared = output_options(&orrery::internal::cli::grammar(), "");
+    let mut declared = output_options(&orrery_cli::grammar(), "");
     let mut tried = TRIALS.map(|(option, _, _)| option);
     declared.sort();
     tried.sort_unstable();
@@ -78,8 +78,7 @@ fn with_inputs() -> Folder {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn no_output_replaces_an_input_and_a_write_that_fails_changes_nothing() {
     let folder = with_inputs();
-    for (number, option) in output_options(&orrery::internal::cli::grammar(), "").iter().enumerate()
-    {
+    for (number, option) in output_options(&orrery_cli::grammar(), "").iter().enumerate() {
         let (_, command, input) = TRIALS.iter().find(|trial| trial.0 == option).expect(option);
         let command = format!("{command} {}", option.rsplit(' ').next().unwrap());
         let before = contents(&folder.current);
@@ -165,7 +164,7 @@ fn an_output_replaces_no_other_output_and_no_data_of_another_kind() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn every_export_replaces_the_earlier_one() {
     let folder = Folder::private();
-    let declaration = orrery::internal::cli::grammar();
+    let declaration = orrery_cli::grammar();
     let formats = declaration.find_subcommand("export").unwrap().get_arguments().next().unwrap();
     for format in formats.get_possible_values() {
         let format = format.get_name();

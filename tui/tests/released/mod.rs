@@ -9,11 +9,11 @@ mod tokens;
 use std::path::Path;
 use std::rc::Rc;
 
-use orrery::internal::ui::Files;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::keep::Keeper;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::update;
+use orrery_debugger::Files;
+use orrery_debugger::Keeper;
+use orrery_debugger::action::Action;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::update;
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, Token, registry};
 use orrery_sim::plan::Item;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::panic::catch_unwind;
 
-use orrery::internal::ui::screen::caught;
+use orrery_debugger::terminal::screen::caught;
 
 /// Stands for the terminal. It records that it was restored.
 struct Held<'a>(&'a Cell<bool>);

@@ -2,11 +2,11 @@
 
 use crate::ui::support::screens::{draw, keys, open, screen};
 use crate::ui::support::session::{nothing, split_brain};
-use orrery::internal::ui::action::{Action, Pane};
-use orrery::internal::ui::app::press;
-use orrery::internal::ui::keys::{Context, KEYS};
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::update::{Command, update};
+use orrery_debugger::action::{Action, Pane};
+use orrery_debugger::app::press;
+use orrery_debugger::keys::{Context, KEYS};
+use orrery_debugger::model::Model;
+use orrery_debugger::update::{Command, update};
 use orrery_sim::NodeId;
 
 fn model() -> Model {

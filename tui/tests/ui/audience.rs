@@ -3,12 +3,12 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use orrery::internal::ui::Saved;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::theme::{Theme, ThemeName, Tone};
-use orrery::internal::ui::update::{Command, TICK_MILLIS};
+use orrery_debugger::Saved;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::Model;
+use orrery_debugger::theme::{Theme, ThemeName, Tone};
+use orrery_debugger::update::{Command, TICK_MILLIS};
 
 use super::free_play::assert_shows;
 use super::story_view::story;

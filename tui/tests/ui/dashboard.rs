@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use crate::ui::support::screens::{keys, screen, text};
 use crate::ui::support::session::split_brain;
-use orrery::internal::ui::app::{Console, Input};
-use orrery::internal::ui::dashboard::{Dashboard, Sweeping, watch};
-use orrery::internal::ui::key::Key;
-use orrery::internal::ui::model::Settings;
-use orrery::internal::ui::update::Command;
-use orrery::internal::ui::{Files, Options};
+use orrery_debugger::app::{Console, Input};
+use orrery_debugger::dashboard::{Dashboard, Sweeping, watch};
+use orrery_debugger::key::Key;
+use orrery_debugger::model::Settings;
+use orrery_debugger::update::Command;
+use orrery_debugger::{Files, Options};
 use orrery_harness::Verdict;
 use orrery_harness::sweep::{
     FailedSeed, FamilyOfRuns, ProgressError, Reached, Shard, SweepHeader, SweepReport,
@@ -204,7 +204,7 @@ fn a_failure_opens_on_its_violation_and_comes_back() {
             _ => Err(String::from("the scenario is another by now")),
         }
     };
-    let with = (&mut open as &mut orrery::internal::ui::Open<'_>, Files::default());
+    let with = (&mut open as &mut orrery_debugger::Open<'_>, Files::default());
     let closed = watch(&mut dashboard(3), &Options::default(), &mut console, with).unwrap();
     assert_eq!(closed, Command::Close);
     assert_eq!(opened, [458, 555].map(|seed| format!("raft/chaos@{seed}+bug=R2~23e562e6")));

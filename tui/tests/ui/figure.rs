@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use orrery::internal::export::{Format, export};
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::export::{Format, export};
+use orrery_debugger::model::{Model, Settings};
 use orrery_harness::figure::{Figure, Layout, NodeFigure};
 use orrery_harness::recording::{self, RecordedSession, Source};
 use orrery_scenarios::{Catalogue, Override, registry};

@@ -1,6 +1,6 @@
 //! Free play, the lack of progress, settings and folding.
 
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::model::{Model, Settings};
 use orrery_harness::standing::Stall;
 
 use super::support::live::{choose, make_all, opened, status};

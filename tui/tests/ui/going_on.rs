@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::{Files, Saved};
+use orrery_debugger::model::Model;
+use orrery_debugger::{Files, Saved};
 use orrery_sim::{Duration, SimTime};
 
 use super::free_play::assert_shows;

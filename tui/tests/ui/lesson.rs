@@ -1,10 +1,10 @@
 //! Lessons controlled by keys, on real runs.
 
 use crate::ui::support::screens::{keys, screen};
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::lesson::LessonApp;
-use orrery::internal::ui::model::Settings;
-use orrery::internal::ui::update::Command;
+use orrery_debugger::app::App as _;
+use orrery_debugger::lesson::LessonApp;
+use orrery_debugger::model::Settings;
+use orrery_debugger::update::Command;
 use orrery_scenarios::lesson::{Answer, At, Kind, Lesson, Prepared};
 use orrery_scenarios::{Catalogue, registry};
 
@@ -215,7 +215,7 @@ fn no_sequence_of_keys_panics_or_shows_what_is_hidden() {
     for round in 0..600 {
         dice = dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         keys(&mut app, all[(dice >> 33) % all.len()]);
-        app.act(orrery::internal::ui::action::Action::Tick);
+        app.act(orrery_debugger::action::Action::Tick);
         if round % 20 == 0 {
             screen(&mut app, ((dice >> 40) as u16 % 200, (dice >> 50) as u16 % 60));
         }

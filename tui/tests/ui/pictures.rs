@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::model::{Model, Settings};
 use orrery_scenarios::{Catalogue, PlanFile, registry};
 
 use super::free_play::{assert_shows, until};

@@ -1,8 +1,8 @@
 //! A run whose future is hidden from a class.
 
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::update;
+use orrery_debugger::action::Action;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::update;
 
 use crate::ui::support::live::{make_all, session};
 use crate::ui::support::screens::{keys, screen};

@@ -3,12 +3,12 @@
 use crate::ui::support::screens::{draw, keys, open};
 use crate::ui::support::session::{nothing, ring, split_brain};
 use crate::ui::support::story::FakeSession;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::key::Key;
-use orrery::internal::ui::keys::KEYS;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::mouse::{Gesture, Mouse};
-use orrery::internal::ui::update::update;
+use orrery_debugger::action::Action;
+use orrery_debugger::key::Key;
+use orrery_debugger::keys::KEYS;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::mouse::{Gesture, Mouse};
+use orrery_debugger::update::update;
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]
@@ -69,7 +69,7 @@ proptest! {
         let mut model = Model::new(Box::new(session(which)), settings);
         for user_input in user_inputs {
             match user_input {
-                UserInput::Press(key) => drop(orrery::internal::ui::app::press(&mut model, key)),
+                UserInput::Press(key) => drop(orrery_debugger::app::press(&mut model, key)),
                 UserInput::Point(mouse) => drop(update(&mut model, Action::Point(mouse))),
                 UserInput::Tick => drop(update(&mut model, Action::Tick)),
                 UserInput::Draw(width, height) => drop(draw(&mut model, (width, height))),

@@ -2,10 +2,10 @@
 
 use crate::ui::support::screens::{draw, keys, open, screen, styles};
 use crate::ui::support::session::{nothing, ring, split_brain};
-use orrery::internal::ui::PickerEntry;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::picker::Picker;
-use orrery::internal::ui::theme::ThemeName;
+use orrery_debugger::PickerEntry;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::picker::Picker;
+use orrery_debugger::theme::ThemeName;
 
 const FULL: (u16, u16) = (120, 40);
 const LEAST_FULL: (u16, u16) = (120, 36);

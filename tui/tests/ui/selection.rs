@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use orrery::internal::drawn_messages;
-use orrery::internal::ui::Files;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::key::Key;
-use orrery::internal::ui::keys::{Context, KEYS};
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::mouse::{Gesture, Mouse};
-use orrery::internal::ui::update::Command;
+use orrery_debugger::Files;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::drawn_messages;
+use orrery_debugger::key::Key;
+use orrery_debugger::keys::{Context, KEYS};
+use orrery_debugger::model::Model;
+use orrery_debugger::mouse::{Gesture, Mouse};
+use orrery_debugger::update::Command;
 use orrery_harness::session::RowKind;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action as Intervention, MessageAddress};

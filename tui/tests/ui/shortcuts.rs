@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use orrery::internal::export::Format;
-use orrery::internal::ui::Files;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::Files;
+use orrery_debugger::export::Format;
+use orrery_debugger::model::Model;
 
 use super::support::live::{begun, opened, status};
 use super::support::screens::{keys, screen};

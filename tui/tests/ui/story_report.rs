@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::mouse::{Gesture, Mouse};
-use orrery::internal::ui::theme::ThemeName;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::Model;
+use orrery_debugger::mouse::{Gesture, Mouse};
+use orrery_debugger::theme::ThemeName;
 use orrery_harness::timeline::TrackKind;
 use orrery_sim::SimTime;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery::internal::ui::model::Model;
+use orrery_debugger::model::Model;
 
 use super::story_screen::line_with;
 use super::support::live::{make_all, opened};

@@ -1,9 +1,9 @@
 //! What the screen shows for scripts and counterexamples: animations, partitions, logs and violations.
 
-use orrery::internal::ui::Place;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::Place;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::{Model, Settings};
 use orrery_scenarios::{Scenario, registry};
 
 use super::free_play::assert_shows;

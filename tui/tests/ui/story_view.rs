@@ -1,7 +1,7 @@
 //! The headlines, and the user as the network.
 
-use orrery::internal::ui::Place;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::Place;
+use orrery_debugger::model::Model;
 use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action, Target};

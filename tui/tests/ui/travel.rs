@@ -5,11 +5,11 @@ use std::rc::Rc;
 use crate::ui::support::live::{begun, choose, made, make_all, session, status};
 use crate::ui::support::screens::{keys, open, screen};
 use crate::ui::support::session::split_brain;
-use orrery::internal::ui::Saved;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::{Command, update};
+use orrery_debugger::Saved;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::{Command, update};
 use orrery_harness::Session;
 
 const USUAL: (u16, u16) = (80, 24);

@@ -5,9 +5,9 @@
 
 use std::iter::successors;
 
-use orrery::internal::ui::model::Model;
-use orrery::internal::ui::theme::{Theme, Tone};
-use orrery::internal::{Arrow, DrawnMessage, Meaning, MilestoneKind, Scene, drawn_messages};
+use orrery_debugger::model::Model;
+use orrery_debugger::theme::{Theme, Tone};
+use orrery_debugger::{Arrow, DrawnMessage, Meaning, MilestoneKind, Scene, drawn_messages};
 use orrery_harness::MarkKind;
 use orrery_harness::internal::Fate;
 use orrery_harness::session::RowKind;

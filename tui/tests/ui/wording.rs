@@ -1,6 +1,6 @@
 //! The debugger says what is the case, and understands its own words.
 
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::model::{Model, Settings};
 use orrery_harness::why;
 
 use crate::ui::support::live::{make_all, session};

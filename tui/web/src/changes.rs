@@ -1,12 +1,12 @@
 //! Makes the changes that the user asks for in the page: by a click, or from the list of all faults.
 
-use orrery::internal::harness::MarkKind;
-use orrery::internal::sim::NodeId;
-use orrery::internal::sim::plan::Action as Intervention;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::menu::Then;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::menu::Then;
+use orrery_debugger::model::Model;
+use orrery_harness::MarkKind;
+use orrery_sim::NodeId;
+use orrery_sim::plan::Action as Intervention;
 use serde_json::Value as Json;
 
 /// A request and a timeout show only in the event that follows, so the cursor goes on to that.

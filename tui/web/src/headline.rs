@@ -1,9 +1,9 @@
 //! The sentence below the picture. It comes with its time, because the picture moves on while the sentence stays.
 
-use orrery::internal::harness::{MarkKind, words};
-use orrery::internal::sim::plan::ActionKind;
-use orrery::internal::ui::Sentence;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::Sentence;
+use orrery_debugger::model::Model;
+use orrery_harness::{MarkKind, words};
+use orrery_sim::plan::ActionKind;
 use serde_json::{Value as Json, json};
 
 /// The number of events after which a sentence is dimmed.

@@ -1,10 +1,10 @@
 //! What the user did in the page. Nodes are numbers from 1.
 
-use orrery::internal::harness::play::Request;
-use orrery::internal::sim::plan::{Action, Cut, Target};
-use orrery::internal::sim::{Duration, NodeId};
-use orrery::internal::ui::lesson::Reply;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::lesson::Reply;
+use orrery_debugger::model::Model;
+use orrery_harness::play::Request;
+use orrery_sim::plan::{Action, Cut, Target};
+use orrery_sim::{Duration, NodeId};
 use serde::Deserialize;
 use serde_json::Value as Json;
 

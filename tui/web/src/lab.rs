@@ -2,11 +2,11 @@
 
 use std::cell::LazyCell;
 
-use orrery::internal::harness::Registry;
-use orrery::internal::scenarios::topics::{Entry, Index};
-use orrery::internal::scenarios::{Catalogue, registry};
-use orrery::internal::ui::Place;
 use orrery_course::Assignment;
+use orrery_debugger::Place;
+use orrery_harness::Registry;
+use orrery_scenarios::topics::{Entry, Index};
+use orrery_scenarios::{Catalogue, registry};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

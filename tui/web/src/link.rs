@@ -2,16 +2,14 @@
 
 use std::sync::LazyLock;
 
-use orrery::internal::harness::standing::Standing;
-use orrery::internal::harness::{Case, Registry, Session, Subject};
-use orrery::internal::scenarios::internal::{Expansion, expand, for_stored_overrides};
-use orrery::internal::scenarios::lesson::{Lesson, Prepared};
-use orrery::internal::scenarios::{
-    Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError,
-};
-use orrery::internal::sim::plan::Item;
-use orrery::internal::ui::Place;
-use orrery::internal::ui::lesson::Progress;
+use orrery_debugger::Place;
+use orrery_debugger::lesson::Progress;
+use orrery_harness::standing::Standing;
+use orrery_harness::{Case, Registry, Session, Subject};
+use orrery_scenarios::internal::{Expansion, expand, for_stored_overrides};
+use orrery_scenarios::lesson::{Lesson, Prepared};
+use orrery_scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError};
+use orrery_sim::plan::Item;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use orrery::internal::export::page;
-use orrery::internal::harness::figure::Figure;
-use orrery::internal::harness::figure::chart::{scaled, seconds};
-use orrery::internal::harness::play::Request;
-use orrery::internal::harness::session::OperationView;
-use orrery::internal::harness::standing::Standing;
-use orrery::internal::harness::timeline::{Track, TrackKind};
-use orrery::internal::harness::{Session, why, words};
-use orrery::internal::sim::figure::Tone;
-use orrery::internal::sim::plan::Item;
-use orrery::internal::sim::{NodeId, Value};
-use orrery::internal::ui::menu::Then;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::export::page;
+use orrery_debugger::menu::Then;
+use orrery_debugger::model::Model;
+use orrery_harness::figure::Figure;
+use orrery_harness::figure::chart::{scaled, seconds};
+use orrery_harness::play::Request;
+use orrery_harness::session::OperationView;
+use orrery_harness::standing::Standing;
+use orrery_harness::timeline::{Track, TrackKind};
+use orrery_harness::{Session, why, words};
+use orrery_sim::figure::Tone;
+use orrery_sim::plan::Item;
+use orrery_sim::{NodeId, Value};
 use serde_json::{Value as Json, json};
 
 use crate::{picture, tones};

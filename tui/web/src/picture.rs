@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery::internal::harness::figure::{Figure, NodeFigure};
-use orrery::internal::harness::marks::leads;
-use orrery::internal::harness::session::{NodeView, RowKind};
-use orrery::internal::sim::figure::{Sketch, Slot, Stage, Strip, TURN};
-use orrery::internal::sim::plan::{Action, Item};
-use orrery::internal::sim::{NodeId, Vocabulary};
-use orrery::internal::ui::model::Model;
+use orrery_debugger::model::Model;
+use orrery_harness::figure::{Figure, NodeFigure};
+use orrery_harness::marks::leads;
+use orrery_harness::session::{NodeView, RowKind};
+use orrery_sim::figure::{Sketch, Slot, Stage, Strip, TURN};
+use orrery_sim::plan::{Action, Item};
+use orrery_sim::{NodeId, Vocabulary};
 use serde_json::{Value as Json, json};
 
 use crate::tones::{self, cell};

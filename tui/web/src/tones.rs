@@ -1,11 +1,11 @@
 //! The colours of cells, nodes and messages, as classes of the page's style. They depend on no earlier frame.
 
-use orrery::internal::harness::figure::NodeFigure;
-use orrery::internal::harness::marks::leads;
-use orrery::internal::harness::{Mark, MarkKind};
-use orrery::internal::sim::Vocabulary;
-use orrery::internal::sim::figure::{Cell, Tone};
-use orrery::internal::sim::plan::NodeChange;
+use orrery_harness::figure::NodeFigure;
+use orrery_harness::marks::leads;
+use orrery_harness::{Mark, MarkKind};
+use orrery_sim::Vocabulary;
+use orrery_sim::figure::{Cell, Tone};
+use orrery_sim::plan::NodeChange;
 
 const SERIES: [&str; 6] = ["s0", "s1", "s2", "s3", "s4", "s5"];
 

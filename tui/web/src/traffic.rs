@@ -5,14 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use orrery::internal::harness::MarkKind;
-use orrery::internal::harness::fault::FaultKind;
-use orrery::internal::harness::internal::{Fate, MessageLog};
-use orrery::internal::harness::session::{FlightView, Row, RowKind};
-use orrery::internal::sim::plan::MessageAddress;
-use orrery::internal::sim::{ClientId, NodeId, SimTime};
-use orrery::internal::ui::index::Lane;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::index::Lane;
+use orrery_debugger::model::Model;
+use orrery_harness::MarkKind;
+use orrery_harness::fault::FaultKind;
+use orrery_harness::internal::{Fate, MessageLog};
+use orrery_harness::session::{FlightView, Row, RowKind};
+use orrery_sim::plan::MessageAddress;
+use orrery_sim::{ClientId, NodeId, SimTime};
 use serde_json::{Value as Json, json};
 
 use crate::tones;

@@ -1,9 +1,9 @@
 //! Moves the cursor for the page's controls.
 
-use orrery::internal::harness::MarkKind;
-use orrery::internal::sim::SimTime;
-use orrery::internal::ui::Place;
-use orrery::internal::ui::model::Model;
+use orrery_debugger::Place;
+use orrery_debugger::model::Model;
+use orrery_harness::MarkKind;
+use orrery_sim::SimTime;
 
 use crate::traffic::rows;
 

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use orrery::internal::harness::Registry;
-use orrery::internal::harness::session::EffectKind;
-use orrery::internal::scenarios::{Catalogue, Token};
-use orrery::internal::sim::text::plural;
 use orrery_course::files::Files;
 use orrery_course::{
     Assignment, Failure, Language, Marker, Options, Outcome, Requirement, Submission, evaluate, zip,
 };
+use orrery_harness::Registry;
+use orrery_harness::session::EffectKind;
 use orrery_process::Pool;
 use orrery_sandbox::page::Page as _;
+use orrery_scenarios::{Catalogue, Token};
+use orrery_sim::text::plural;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

@@ -11,7 +11,7 @@ use crate::Result;
 use crate::run::Run;
 
 /// For each bug, the token of a run that catches it, as `ID TOKEN` lines.
-const TOKENS: &str = include_str!("../../../../tui/bug-tokens.txt");
+const TOKENS: &str = include_str!("../../../../tui/cli/bug-tokens.txt");
 
 /// Prints a table (Markdown) with a row for each bug.
 pub(crate) fn sizes(registry: &Registry, only: &[String]) -> Result<ExitCode> {

@@ -1,9 +1,9 @@
 //! Measures how soon the debugger draws after Enter and after a jump in a long run, and how long the frames of an animation take.
 
-use orrery::internal::ui::Place;
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::app::App as _;
-use orrery::internal::ui::model::{Model, Settings};
+use orrery_debugger::Place;
+use orrery_debugger::action::Action;
+use orrery_debugger::app::App as _;
+use orrery_debugger::model::{Model, Settings};
 use orrery_harness::Registry;
 use orrery_harness::words::grouped;
 use ratatui::buffer::Buffer;

@@ -64,7 +64,7 @@ impl<'a> Sample<'a> {
             let run = script.map(|path| path.display().to_string());
             all.push(Self { name: bug.name.clone(), number, run, real: Some(bug), program });
         }
-        for line in read(root(), "tui/bug-tokens.txt")?.lines() {
+        for line in read(root(), "tui/cli/bug-tokens.txt")?.lines() {
             let (id, token) = line.split_once(' ').ok_or("a planted bug has no token")?;
             let number = id.trim_matches(char::is_alphabetic).parse()?;
             all.push(Self {

@@ -67,11 +67,11 @@ const INSERTIONS: [(&str, &str, &str); 11] = [
         r#"if std::env::var_os("ORRERY_NO_NOTES").is_some() { return None; }"#,
     ),
     (
-        "tui/src/cli/why.rs",
+        "tui/cli/src/why.rs",
         "arguments: &Why, output: &mut Output) -> Result<Exit, CliError> {",
         r#"if std::env::var_os("ORRERY_MEASURE").is_some() { return measure_story(cli, arguments, output); }"#,
     ),
-    ("tui/src/cli/why.rs", "", include_str!("inserted.rs")),
+    ("tui/cli/src/why.rs", "", include_str!("inserted.rs")),
 ];
 
 /// Adds the switches to `files`, the edited files of the checkout in `root`.

@@ -1,8 +1,8 @@
 //! The debugger on a live run.
 
-use orrery::internal::ui::action::Action;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::update;
+use orrery_debugger::action::Action;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::update;
 use orrery_harness::Session;
 use orrery_scenarios::{Catalogue, registry};
 

@@ -1,9 +1,9 @@
 //! The debugger on a screen that is only a buffer.
 
-use orrery::internal::ui::app::{App, press};
-use orrery::internal::ui::key::Key;
-use orrery::internal::ui::model::{Model, Settings};
-use orrery::internal::ui::update::Command;
+use orrery_debugger::app::{App, press};
+use orrery_debugger::key::Key;
+use orrery_debugger::model::{Model, Settings};
+use orrery_debugger::update::Command;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier, Style};
@@ -32,7 +32,7 @@ pub(crate) fn keys(app: &mut dyn App, text: &str) -> Option<Command> {
 }
 
 pub(crate) fn draw(app: &mut dyn App, (width, height): (u16, u16)) -> Buffer {
-    app.act(orrery::internal::ui::action::Action::Resize(width, height));
+    app.act(orrery_debugger::action::Action::Resize(width, height));
     let area = Rect::new(0, 0, width, height);
     let mut buffer = Buffer::empty(area);
     app.paint(area, &mut buffer);
