@@ -47,10 +47,6 @@ impl fmt::Debug for Listener<'_> {
 
 /// Explores a model.
 #[derive(Debug)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "switches that have nothing to do with each other"
-)]
 pub struct Explorer<'m, M> {
     pub(crate) model: &'m M,
     pub(crate) order: Order,
@@ -60,7 +56,6 @@ pub struct Explorer<'m, M> {
     pub(crate) interrupt: Option<&'m AtomicBool>,
     threads: usize,
     pub(crate) has_symmetry: bool,
-    pub(crate) has_partial_order: bool,
     pub(crate) is_audit: bool,
     pub(crate) is_thorough: bool,
     pub(crate) listener: Option<Listener<'m>>,
@@ -83,9 +78,7 @@ pub enum Refusal {
     )]
     NoInitialState,
     /// A cycle in the reduced graph need not be a cycle in the full graph, and vice versa.
-    #[error(
-        "`eventually {0}` needs the whole graph: explore without symmetry and partial-order reduction"
-    )]
+    #[error("`eventually {0}` needs the whole graph: explore without symmetry")]
     EventuallyReduced(String),
     /// A state may first be reached on a long path, which is cut off, and later on a short one.
     #[error(
@@ -95,15 +88,6 @@ pub enum Refusal {
     /// If a state is reached again on a shorter path, its paths would mix up the processes.
     #[error("symmetry cannot be used depth-first with a depth bound: explore breadth-first")]
     SymmetryDepthFirst,
-    /// Sleep sets would have to be renamed together with the processes.
-    #[error("symmetry and partial-order reduction cannot be combined: choose one")]
-    BothReductions,
-    /// One of two equivalent orders of actions may lead through states outside of the boundary.
-    #[error(
-        "partial-order reduction cannot be used with a boundary, and this model has states outside its boundary: \
-             bound the depth instead, or omit the actions that cross the boundary"
-    )]
-    PartialOrderBoundary,
     /// Repeating the actions of a path led to other states.
     #[error(
         "the same actions led to a different state when they were repeated: `initial`, `actions` and `step` must be \
@@ -113,7 +97,7 @@ pub enum Refusal {
 }
 
 impl<'m, M: Model> Explorer<'m, M> {
-    /// Explores breadth-first, without bounds and reductions, up to the first violation.
+    /// Explores breadth-first, without bounds and symmetry, up to the first violation.
     pub const fn new(model: &'m M) -> Self {
         Self {
             model,
@@ -124,7 +108,6 @@ impl<'m, M: Model> Explorer<'m, M> {
             interrupt: None,
             threads: 0,
             has_symmetry: false,
-            has_partial_order: false,
             is_audit: false,
             is_thorough: false,
             listener: None,
@@ -174,16 +157,6 @@ impl<'m, M: Model> Explorer<'m, M> {
     #[must_use]
     pub const fn symmetry(mut self, is_on: bool) -> Self {
         self.has_symmetry = is_on;
-        self
-    }
-
-    /// Takes [independent](Model::independent) actions only in some of their possible orders, using sleep sets. All
-    /// states are still found, with fewer transitions. See P. Godefroid, "Partial-Order Methods for the Verification of
-    /// Concurrent Systems", LNCS 1032, 1996, chapter 5. If a state is reached again with a smaller sleep set, the
-    /// actions that are no longer asleep are taken then.
-    #[must_use]
-    pub const fn partial_order(mut self, is_on: bool) -> Self {
-        self.has_partial_order = is_on;
         self
     }
 
@@ -242,7 +215,7 @@ impl<'m, M: Model> Explorer<'m, M> {
     }
 
     /// Explores the model on all cores, with exactly the report of [`run`](Self::run). The model may be asked about some states
-    /// beyond the one at which the search stops. Depth-first search, partial-order reduction and audits use one thread.
+    /// beyond the one at which the search stops. Depth-first search and audits use one thread.
     ///
     /// # Errors
     /// As there.
@@ -291,7 +264,7 @@ impl<'m, M: Model> Explorer<'m, M> {
 
     /// In the other searches, each step depends on the one before.
     fn allows_threads(&self) -> bool {
-        self.order == Order::Breadth && !self.has_partial_order && !self.is_audit
+        self.order == Order::Breadth && !self.is_audit
     }
 
     pub(crate) fn thread_count(&self) -> usize {
@@ -307,9 +280,6 @@ impl<'m, M: Model> Explorer<'m, M> {
     }
 
     fn refuse(&self) -> Result<(), Refusal> {
-        if self.has_symmetry && self.has_partial_order {
-            return Err(Refusal::BothReductions);
-        }
         if self.has_symmetry && self.looks_again() {
             return Err(Refusal::SymmetryDepthFirst);
         }
@@ -319,7 +289,7 @@ impl<'m, M: Model> Explorer<'m, M> {
         else {
             return Ok(());
         };
-        if self.has_symmetry || self.has_partial_order {
+        if self.has_symmetry {
             return Err(Refusal::EventuallyReduced(property.name));
         }
         if self.looks_again() {

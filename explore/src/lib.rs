@@ -89,7 +89,6 @@ mod replicas;
 mod report;
 mod search;
 mod shards;
-mod sleep;
 mod table;
 mod visited;
 

@@ -44,13 +44,6 @@ pub trait Model {
     /// these states. The reduction is best if it is always the same one, which sorting the processes by their whole
     /// state achieves.
     fn canonicalize(&self, _state: &mut Self::State) {}
-
-    /// Whether two actions are independent: in every state that lists both, neither disables the other, and both orders
-    /// lead to the same state. [`Explorer::partial_order`](crate::Explorer::partial_order) uses it. It must be
-    /// symmetric, and false in case of doubt.
-    fn independent(&self, _first: &Self::Action, _second: &Self::Action) -> bool {
-        false
-    }
 }
 
 /// The kind of a property.

@@ -335,9 +335,4 @@ impl Model for Paxos {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![Property::always("agreement", Self::agrees)]
     }
-
-    /// Deliveries to different nodes are independent.
-    fn independent(&self, first: &Letter, second: &Letter) -> bool {
-        first.to != second.to
-    }
 }

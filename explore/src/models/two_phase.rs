@@ -183,21 +183,4 @@ impl Model for TwoPhase {
             state.known |= known << rm;
         }
     }
-
-    /// Actions of different processes are independent. Messages are only added, so no process can disable another's
-    /// action.
-    fn independent(&self, first: &TwoPhaseAction, second: &TwoPhaseAction) -> bool {
-        process(*first) != process(*second)
-    }
-}
-
-/// The resource manager that takes the action; `None` for the transaction manager.
-const fn process(action: TwoPhaseAction) -> Option<u8> {
-    match action {
-        TwoPhaseAction::HearPrepared(_) | TwoPhaseAction::Commit | TwoPhaseAction::Abort => None,
-        TwoPhaseAction::Prepare(rm)
-        | TwoPhaseAction::ChooseToAbort(rm)
-        | TwoPhaseAction::HearCommit(rm)
-        | TwoPhaseAction::HearAbort(rm) => Some(rm),
-    }
 }

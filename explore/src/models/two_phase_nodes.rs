@@ -142,14 +142,4 @@ impl Model for TwoPhaseNodes {
             state.done |= done << rm;
         }
     }
-
-    /// Deliveries to different nodes are independent.
-    fn independent(&self, first: &Message, second: &Message) -> bool {
-        let is_for_manager = (first.kind.is_for_manager(), second.kind.is_for_manager());
-        match is_for_manager {
-            (true, true) => false,
-            (false, false) => first.rm != second.rm,
-            (true, false) | (false, true) => true,
-        }
-    }
 }

@@ -4,7 +4,7 @@ mod frontier;
 mod graph;
 pub(crate) mod parallel;
 mod plain;
-mod reduced;
+mod revisiting;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -27,8 +27,8 @@ pub(crate) fn run<'e, 'm, M: Model>(
     selects: Selector<'e, M>,
 ) -> Result<Searched<'m, M>, Refusal> {
     let mut search = Search { selects, ..Search::new(explorer) };
-    if explorer.has_partial_order || explorer.looks_again() {
-        reduced::run(&mut search)?;
+    if explorer.looks_again() {
+        revisiting::run(&mut search);
     } else {
         plain::run(&mut search);
     }

@@ -1,4 +1,4 @@
-//! The search without sleep sets. It examines each state once.
+//! The search that examines each state once.
 
 use super::{Search, Waiting};
 use crate::model::Model;

@@ -110,10 +110,9 @@ fn reductions_are_refused_where_something_must_become_true() {
     let name = "0".to_owned();
     let explorer = Explorer::new(&machine);
     assert_eq!(refused(explorer.symmetry(true)), Refusal::EventuallyReduced(name.clone()));
-    let partial = refused(explorer.partial_order(true));
     assert_eq!(
-        partial.to_string(),
-        "`eventually 0` needs the whole graph: explore without symmetry and partial-order reduction"
+        refused(explorer.symmetry(true)).to_string(),
+        "`eventually 0` needs the whole graph: explore without symmetry"
     );
     let bounded = refused(explorer.order(Order::Depth).max_depth(3));
     assert_eq!(bounded, Refusal::EventuallyDepthFirst(name));

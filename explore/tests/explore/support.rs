@@ -121,11 +121,6 @@ impl Model for Machine {
             state.places.sort_unstable();
         }
     }
-
-    fn independent(&self, first: &Action, second: &Action) -> bool {
-        let is_shared = |action| self.rule(action).shared.is_some();
-        first.process != second.process && !(is_shared(first) && is_shared(second))
-    }
 }
 
 pub(crate) fn rule() -> impl Strategy<Value = Rule> {
