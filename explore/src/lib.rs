@@ -83,7 +83,6 @@ pub struct Pages;
 mod explorer;
 mod fingerprint;
 mod model;
-pub mod models;
 mod pieces;
 mod replicas;
 mod report;

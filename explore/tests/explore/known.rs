@@ -1,6 +1,6 @@
 //! State counts that others have published or measured.
 
-use orrery_explore::models::{Paxos, TCommit, TwoPhase, TwoPhaseNodes};
+use crate::models::{Paxos, TCommit, TwoPhase, TwoPhaseNodes};
 use orrery_explore::{Explorer, Model, Order, ReportOf, Verdict};
 
 /// Everything, in this order.

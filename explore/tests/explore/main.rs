@@ -2,6 +2,7 @@
 
 mod known;
 mod liveness;
+mod models;
 mod reductions;
 mod support;
 mod threads;

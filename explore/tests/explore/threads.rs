@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use orrery_explore::models::TwoPhase;
+use crate::models::TwoPhase;
 use orrery_explore::{
     Bound, Demand, Explorer, Model, Order, Progress, Property, Refusal, Replicas, Verdict,
 };

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
 
-use orrery_explore::models::{Paxos, TwoPhase};
+use crate::models::{Paxos, TwoPhase};
 use orrery_explore::{Bound, Explorer, Finding, Model, Order, Property, Refusal, Verdict};
 
 /// A counter that goes up by one or two, up to a hundred.

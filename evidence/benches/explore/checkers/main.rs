@@ -14,12 +14,15 @@
 #![expect(clippy::cast_precision_loss, reason = "three digits of them")]
 
 mod adapter;
+#[path = "../../../../explore/tests/explore/models/mod.rs"]
+#[expect(dead_code, unused_imports, reason = "the tests use more of the models")]
+mod models;
 mod own;
 
 use adapter::{Adapter, Holds};
 use std::process::Command;
 
-use orrery_explore::models::{Paxos, TwoPhase, TwoPhaseNodes};
+use models::{Paxos, TwoPhase, TwoPhaseNodes};
 use orrery_explore::{Explorer, Model, Order};
 use stateright::{Checker as _, CheckerBuilder, Model as _};
 

@@ -2,18 +2,17 @@
 //! Transaction Commit", ACM TODS 31, 2006, appendix). Resource managers can see each other's state.
 
 use super::two_phase::Stage;
-use crate::model::{Model, Property};
+use orrery_explore::{Model, Property};
 
 /// The commit of a transaction among this many resource managers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TCommit(pub usize);
+pub(crate) struct TCommit(pub(crate) usize);
 
 /// The stage of each resource manager.
-pub type TCommitState = Vec<Stage>;
+pub(crate) type TCommitState = Vec<Stage>;
 
 /// The actions. The numbers are those of resource managers, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Decision {
+pub(crate) enum Decision {
     /// It becomes prepared.
     Prepare(usize),
     /// It commits, which requires that all are prepared.

@@ -5,15 +5,14 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::model::{Model, Property};
+use orrery_explore::{Model, Property};
 
 /// Two-phase commit among this many resource managers, 16 at most.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TwoPhase(pub usize);
+pub(crate) struct TwoPhase(pub(crate) usize);
 
 /// The stage of a resource manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Stage {
+pub(crate) enum Stage {
     /// It is working, and may still abort on its own.
     Working,
     /// It is prepared, and follows the transaction manager's decision.
@@ -31,7 +30,7 @@ impl Stage {
 
 /// One state as bits, which makes it cheap to copy, compare and hash.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct TwoPhaseState {
+pub(crate) struct TwoPhaseState {
     /// Two bits for each resource manager.
     stages: u32,
     /// The resource managers that the transaction manager knows to be prepared.
@@ -44,7 +43,7 @@ pub struct TwoPhaseState {
 
 /// The actions. The numbers are those of resource managers, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum TwoPhaseAction {
+pub(crate) enum TwoPhaseAction {
     /// The transaction manager receives the report that this one is prepared.
     HearPrepared(u8),
     /// The transaction manager decides to commit.
@@ -63,7 +62,7 @@ pub enum TwoPhaseAction {
 
 impl TwoPhaseState {
     /// The stage of a resource manager.
-    pub const fn stage(&self, rm: usize) -> Stage {
+    pub(crate) const fn stage(&self, rm: usize) -> Stage {
         Stage::ALL[(self.stages >> (2 * rm) & 3) as usize]
     }
 
@@ -101,12 +100,12 @@ impl fmt::Debug for TwoPhaseState {
 }
 
 impl TwoPhase {
-    const fn everybody(self) -> u16 {
+    const fn everybody(&self) -> u16 {
         ((1_u32 << self.0) - 1) as u16
     }
 
     /// Whether no two resource managers have different outcomes.
-    pub fn agrees(&self, state: &TwoPhaseState) -> bool {
+    pub(crate) fn agrees(&self, state: &TwoPhaseState) -> bool {
         let is_any = |stage| (0..self.0).any(|rm| state.stage(rm) == stage);
         !(is_any(Stage::Committed) && is_any(Stage::Aborted))
     }

@@ -3,15 +3,14 @@
 
 use std::hash::{Hash, Hasher};
 
-use crate::model::{Model, Property};
+use orrery_explore::{Model, Property};
 
 /// A transaction manager and this many resource managers, 16 at most.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TwoPhaseNodes(pub usize);
+pub(crate) struct TwoPhaseNodes(pub(crate) usize);
 
 /// One state, as bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TwoPhaseNodesState {
+pub(crate) struct TwoPhaseNodesState {
     /// The resource managers whose vote the transaction manager has received.
     yes: u16,
     /// The resource managers that have reported their commit.
@@ -24,7 +23,7 @@ pub struct TwoPhaseNodesState {
 
 /// The content of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Kind {
+pub(crate) enum Kind {
     /// To a resource manager: prepare.
     Prepare,
     /// From a resource manager: it is prepared.
@@ -37,22 +36,15 @@ pub enum Kind {
 
 impl Kind {
     const ALL: [Self; 4] = [Self::Prepare, Self::Yes, Self::Commit, Self::Done];
-
-    const fn is_for_manager(self) -> bool {
-        match self {
-            Self::Yes | Self::Done => true,
-            Self::Prepare | Self::Commit => false,
-        }
-    }
 }
 
 /// The delivery of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Message {
+pub(crate) struct Message {
     /// The resource manager that sends or receives it, from 0.
-    pub rm: u8,
+    pub(crate) rm: u8,
     /// The content.
-    pub kind: Kind,
+    pub(crate) kind: Kind,
 }
 
 impl Hash for TwoPhaseNodesState {
@@ -71,7 +63,7 @@ impl TwoPhaseNodesState {
 
 impl TwoPhaseNodes {
     /// Whether no resource manager has committed before all have voted.
-    pub fn is_safe(&self, state: &TwoPhaseNodesState) -> bool {
+    pub(crate) fn is_safe(&self, state: &TwoPhaseNodesState) -> bool {
         let has_committed = (0..self.0).any(|rm| state.stages >> (2 * rm) & 3 == 2);
         !has_committed || state.yes.count_ones() as usize == self.0
     }

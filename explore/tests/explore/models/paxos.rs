@@ -6,12 +6,11 @@
 
 use std::hash::{Hash, Hasher};
 
-use crate::model::{Model, Property};
+use orrery_explore::{Model, Property};
 
 /// Paxos with this many clients, 3 at most. Client k, from 0, puts its value at server k and then asks server (k + 1)
 /// mod 3.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Paxos(pub usize);
+pub(crate) struct Paxos(pub(crate) usize);
 
 const SERVERS: usize = 3;
 const MAJORITY: u32 = 2;
@@ -19,7 +18,7 @@ const CLIENTS: usize = 3;
 
 /// A round and the server that started it, in two bits. 0 is below all ballots.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Ballot(u8);
+pub(crate) struct Ballot(u8);
 
 impl Ballot {
     /// The next ballot of `server` after this one.
@@ -30,14 +29,14 @@ impl Ballot {
 
 /// An accepted value, identified by the client that proposed it, and its ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Vote {
+pub(crate) struct Vote {
     ballot: Ballot,
     client: u8,
 }
 
 /// The content of a message. Values are identified by the client that proposed them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Content {
+pub(crate) enum Content {
     /// A client proposes its value.
     Put,
     /// A value was chosen in the ballot that the server started for the client's proposal.
@@ -60,13 +59,13 @@ pub enum Content {
 
 /// A message. Servers have the numbers 0 to 2, and clients follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Letter {
+pub(crate) struct Letter {
     /// The receiver.
-    pub to: u8,
+    pub(crate) to: u8,
     /// The sender.
-    pub from: u8,
+    pub(crate) from: u8,
     /// The content.
-    pub content: Content,
+    pub(crate) content: Content,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -93,7 +92,7 @@ struct Client {
 
 /// One state.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct PaxosState {
+pub(crate) struct PaxosState {
     servers: [Server; SERVERS],
     clients: [Client; CLIENTS],
     /// The messages in flight, sorted, because the order of sending does not matter.
@@ -297,7 +296,8 @@ impl PaxosState {
 
 impl Paxos {
     /// Whether all servers that know the chosen value agree.
-    pub fn agrees(&self, state: &PaxosState) -> bool {
+    #[expect(clippy::unused_self, reason = "a property takes the model")]
+    pub(crate) fn agrees(&self, state: &PaxosState) -> bool {
         let decided = state.servers.iter().filter(|server| server.is_decided);
         let mut values = decided.filter_map(|server| server.accepted).map(|vote| vote.client);
         values.next().is_none_or(|first| values.all(|value| value == first))
