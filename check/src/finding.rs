@@ -5,7 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use crate::evidence::counted;
-use crate::history::History;
+use crate::history::Operation;
 use crate::picture::Picture;
 
 pub use crate::evidence::{
@@ -47,10 +47,9 @@ impl Report {
     /// Turns *holds* into *unknown* if no operation has completed, or none of those that `observe` the state.
     pub(crate) fn requiring_evidence<I, O>(
         self,
-        history: &History<I, O>,
+        operations: &[Operation<I, O>],
         observe: impl Fn(&I, Option<&O>) -> bool,
     ) -> Self {
-        let operations = history.operations();
         let has_completed = operations.iter().any(|it| it.output().is_some());
         let mut reads = operations.iter().filter(|it| observe(&it.input, it.output())).peekable();
         let lacks_reads = reads.peek().is_some() && reads.all(|read| read.output().is_none());

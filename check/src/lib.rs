@@ -116,6 +116,7 @@ pub mod model;
 pub mod models;
 mod online;
 pub mod picture;
+mod pool;
 pub mod record;
 pub mod sessions;
 mod shown;

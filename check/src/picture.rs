@@ -33,6 +33,7 @@ use crate::evidence::{Edge, Explanation, Finding, Happening, Orders, Witness};
 use crate::history::{History, OperationId};
 use crate::interval::{WindowOperation, shown};
 use crate::model::Model;
+use crate::pool::PooledMap;
 
 pub use crate::evidence::Around;
 pub use crate::interval::{Band, BandKind};
@@ -147,11 +148,11 @@ impl Picture {
         model: &M,
     ) {
         let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
-        let mut states = BTreeMap::new();
+        let mut states = PooledMap::new();
         for &id in order.iter().take(MAX_OPERATIONS) {
             let Some(operation) = history.operation(id) else { return };
             let key = model.key(&operation.input).filter(|_| is_by_key);
-            let state = states.entry(key).or_insert_with(|| model.initial());
+            let state = states.get_or_insert_with(key, || model.initial());
             let after = model.step(state, &operation.input, operation.output());
             let around = Around {
                 before: model.describe_state(state),

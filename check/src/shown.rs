@@ -123,5 +123,5 @@ pub(crate) fn report<I, O>(
         })
     };
     Report::new(finding, history.len(), 1, history.len() as u64)
-        .requiring_evidence(history, |_, _| true)
+        .requiring_evidence(history.operations(), |_, _| true)
 }

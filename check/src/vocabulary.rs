@@ -1,8 +1,7 @@
 //! Turns the entries of a file into operations of a model.
 
-use std::collections::BTreeMap;
-
 use crate::history::{Entry, EntryKind, History, HistoryBuilder, OperationId, ProcessId};
+use crate::pool::PooledMap;
 use crate::record::{ReadError, Record, RecordKind, Records};
 
 /// Translates the records of a file into the operations of a model.
@@ -79,13 +78,13 @@ const NO_FUNCTION: &str = "this entry has no `f`, the name of the operation, suc
 
 /// Turns records into entries, one by one. It stores the open invocation of each process.
 pub(crate) struct Translator<I> {
-    open: BTreeMap<u64, (OperationId, I)>,
+    open: PooledMap<u64, (OperationId, I)>,
     next: u64,
 }
 
 impl<I: Clone> Translator<I> {
     pub(crate) fn new() -> Self {
-        Self { open: BTreeMap::new(), next: 0 }
+        Self { open: PooledMap::new(), next: 0 }
     }
 
     /// Returns the entry that a record stands for.
@@ -106,7 +105,7 @@ impl<I: Clone> Translator<I> {
             let operation = OperationId(self.next);
             self.next += 1;
             // A second invocation of a process is not refused here but by the history.
-            self.open.entry(record.process).or_insert((operation, input.clone()));
+            self.open.get_or_insert_with(record.process, || (operation, input.clone()));
             (operation, EntryKind::Invoke(input))
         } else {
             let Some((operation, input)) = self.open.remove(&record.process) else {

@@ -150,7 +150,8 @@ pub fn check(history: &MemoryHistory, level: Level, initial: &Value, budget: Bud
     };
     let mut report = report(finding, memory.keys, search.steps());
     place(&mut report, &answers);
-    report.requiring_evidence(history, |access, _| matches!(access, Access::Read { .. }))
+    report
+        .requiring_evidence(history.operations(), |access, _| matches!(access, Access::Read { .. }))
 }
 
 /// Returns the first of `patterns` that the history contains.

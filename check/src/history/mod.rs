@@ -330,29 +330,6 @@ impl<I, O> History<I, O> {
         self.index.get(&id).map(|&index| &self.operations[index])
     }
 
-    /// Returns this history with other inputs and outputs, made from the indexes of their operations.
-    pub(crate) fn numbered<J, P>(
-        &self,
-        input: impl Fn(u32) -> J,
-        output: impl Fn(u32) -> P,
-    ) -> History<J, P> {
-        let operations = (0_u32..).zip(&self.operations).map(|(number, operation)| Operation {
-            id: operation.id,
-            process: operation.process,
-            input: input(number),
-            outcome: match operation.outcome {
-                Outcome::Ok(_) => Outcome::Ok(output(number)),
-                Outcome::Fail => Outcome::Fail,
-                Outcome::Info => Outcome::Info,
-                Outcome::Open => Outcome::Open,
-            },
-            invoked: operation.invoked,
-            returned: operation.returned,
-            commit: operation.commit,
-        });
-        History { operations: operations.collect(), index: self.index.clone() }
-    }
-
     /// Returns the entries from which this history was built, in order. They borrow the arguments and results.
     pub fn entries(&self) -> Vec<Entry<&I, &O>> {
         let mut entries = Vec::with_capacity(2 * self.operations.len());

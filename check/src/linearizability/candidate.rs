@@ -2,11 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::history::Operation;
-use crate::model::{Call, Model};
-
 use super::consistency::Consistency;
-use super::search::OperationOf;
+use super::erased::{Erased, Input, Operation};
 
 /// Stands for no operation.
 pub(super) const NONE: u32 = u32::MAX;
@@ -35,9 +32,9 @@ pub(super) struct Candidate {
 
 /// Returns the completed operations, the crashed ones that can matter, and the entries of the
 /// completed ones in their order.
-pub(super) fn prepare<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn prepare(
+    model: &dyn Erased,
+    operations: &[&Operation],
     consistency: Consistency,
 ) -> (Vec<Candidate>, Vec<Candidate>, Vec<u32>) {
     let (mut completed, mut crashed) = (Vec::new(), Vec::new());
@@ -45,7 +42,7 @@ pub(super) fn prepare<M: Model>(
     let mut last_of = BTreeMap::new();
     let mut entries = Vec::with_capacity(2 * operations.len());
     for (index, operation) in operations.iter().enumerate() {
-        let is_pure = model.is_pure(&operation.input, operation.output());
+        let is_pure = model.is_pure(operation.input, operation.output());
         let mut candidate = Candidate {
             index,
             is_pure,
@@ -77,7 +74,7 @@ pub(super) fn prepare<M: Model>(
         } else if !is_pure {
             // A pure operation of unknown outcome shows nothing and changes nothing, so it is left
             // out.
-            candidate.twin = twin(operations, &crashed, &operation.input);
+            candidate.twin = twin(model, operations, &crashed, operation.input);
             entries.push((invoked.time, false, invoked.position, NONE));
             crashed.push(candidate);
         }
@@ -102,7 +99,7 @@ pub(super) fn prepare<M: Model>(
         order.push(entry);
     }
     if consistency == Consistency::Linearizable {
-        find_twins::<M>(operations, &mut completed, &order);
+        find_twins(model, operations, &mut completed, &order);
     }
     (completed, crashed, order)
 }
@@ -131,8 +128,9 @@ fn in_order(mut entries: Vec<Entry>) -> Vec<Entry> {
 
 /// Determines the twin of each completed operation. An operation that is followed by another one of
 /// its process in the same instant has none, since the twin could not take its place there.
-fn find_twins<M: Model>(
-    operations: &[&OperationOf<M>],
+fn find_twins(
+    model: &dyn Erased,
+    operations: &[&Operation],
     completed: &mut [Candidate],
     order: &[u32],
 ) {
@@ -145,7 +143,8 @@ fn find_twins<M: Model>(
         let this = operations[index];
         let is_twin = |other: &&u32| {
             let other = operations[completed[**other as usize].index];
-            other.input == this.input && other.output() == this.output()
+            model.is_same_input(other.input, this.input)
+                && model.is_same_output(other.output(), this.output())
         };
         let beside = returns[..place].iter().rev();
         let mut beside = beside.take_while(|other| completed[**other as usize].returned > invoked);
@@ -160,25 +159,15 @@ fn find_twins<M: Model>(
     }
 }
 
-fn twin<I: PartialEq, O>(operations: &[&Operation<I, O>], crashed: &[Candidate], input: &I) -> u32 {
-    let last = crashed.iter().rposition(|other| operations[other.index].input == *input);
+fn twin(model: &dyn Erased, operations: &[&Operation], crashed: &[Candidate], input: Input) -> u32 {
+    let is_twin = |other: &Candidate| model.is_same_input(operations[other.index].input, input);
+    let last = crashed.iter().rposition(is_twin);
     last.map_or(NONE, |number| number as u32)
 }
 
-/// Returns the operations with the ranks of their entries.
-pub(super) fn calls<'a, M: Model>(
-    operations: &[&'a OperationOf<M>],
-) -> Vec<Call<'a, M::Input, M::Output>> {
-    let mut calls: Vec<_> = operations
-        .iter()
-        .map(|operation| Call {
-            process: operation.process,
-            input: &operation.input,
-            output: operation.output(),
-            invoked: 0,
-            returned: u32::MAX,
-        })
-        .collect();
+/// Returns the ranks of each operation's invocation and response, as a [`Call`](crate::model::Call)
+/// has them.
+pub(super) fn ranks(operations: &[&Operation]) -> Vec<(u32, u32)> {
     let mut entries = Vec::with_capacity(2 * operations.len());
     for (index, operation) in operations.iter().enumerate() {
         let index = index as u32;
@@ -187,13 +176,14 @@ pub(super) fn calls<'a, M: Model>(
             entries.push((returned.time, true, returned.position, index));
         }
     }
+    let mut ranks = vec![(0, u32::MAX); operations.len()];
     for (rank, (_, is_return, _, index)) in (0u32..).zip(in_order(entries)) {
-        let call = &mut calls[index as usize];
+        let (invoked, returned) = &mut ranks[index as usize];
         if is_return {
-            call.returned = rank;
+            *returned = rank;
         } else {
-            call.invoked = rank;
+            *invoked = rank;
         }
     }
-    calls
+    ranks
 }

@@ -4,11 +4,11 @@
 
 use crate::finding::Budget;
 use crate::history::Moment;
-use crate::model::{Model, Shortcut};
+use crate::model::Shortcut;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation};
 use super::parts::Part;
-use super::search::OperationOf;
 use super::settle::search;
 use super::shortcut::shortcut;
 use super::visibility;
@@ -20,9 +20,9 @@ const SHARE: u64 = 16;
 /// Returns the operation at whose response a violated part ceased to be linearizable. If `from` is
 /// known, it is that operation or one that returned later. `until` is the last response of a
 /// contradiction, which may rest on the later responses of operations that were pending then.
-pub(super) fn of_part<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
+pub(super) fn of_part(
+    model: &dyn Erased,
+    part: &Part<'_>,
     from: Option<usize>,
     until: Option<usize>,
     budget: Budget,
@@ -40,9 +40,9 @@ pub(super) fn of_part<M: Model>(
 }
 
 /// Like [`of_part`], but the part is violated at the response of `until`.
-fn between<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
+fn between(
+    model: &dyn Erased,
+    part: &Part<'_>,
     from: Option<usize>,
     until: Option<usize>,
     budget: Budget,
@@ -74,23 +74,23 @@ fn between<M: Model>(
 }
 
 /// Returns the one of these operations that returned last.
-pub(super) fn last_of<M: Model>(part: &Part<'_, M>, calls: &[usize]) -> Option<usize> {
+pub(super) fn last_of(part: &Part<'_>, calls: &[usize]) -> Option<usize> {
     let returned = |index: &usize| part.operations[*index].completed().map(order);
     calls.iter().copied().max_by_key(returned).filter(|last| returned(last).is_some())
 }
 
 /// Returns the part that ceased to be linearizable first, and the operation at whose response it
 /// did. One part is known to be violated. Nothing is known about the others.
-pub(super) fn of_parts<'p, 'a, M: Model>(
-    model: &M,
-    violated: (&'p Part<'a, M>, usize),
-    others: &[&'p Part<'a, M>],
+pub(super) fn of_parts<'p, 'a>(
+    model: &dyn Erased,
+    violated: (&'p Part<'a>, usize),
+    others: &[&'p Part<'a>],
     budget: Budget,
-) -> (&'p Part<'a, M>, usize) {
+) -> (&'p Part<'a>, usize) {
     let mut first = violated;
     for &other in others {
         let returned =
-            |part: &Part<'a, M>, index: usize| part.operations[index].completed().map(order);
+            |part: &Part<'a>, index: usize| part.operations[index].completed().map(order);
         let end = returned(first.0, first.1);
         let early =
             (0..other.operations.len()).filter_map(|index| Some((returned(other, index)?, index)));
@@ -105,17 +105,12 @@ pub(super) fn of_parts<'p, 'a, M: Model>(
 }
 
 /// Returns whether no order explains the responses of the part up to that of this operation.
-fn is_broken<M: Model>(model: &M, part: &Part<'_, M>, last: usize, budget: Budget) -> bool {
+fn is_broken(model: &dyn Erased, part: &Part<'_>, last: usize, budget: Budget) -> bool {
     holds_until(model, part, last, budget) == Some(false)
 }
 
 /// Returns whether an order explains those responses, or `None` if the budget was exhausted.
-fn holds_until<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
-    last: usize,
-    budget: Budget,
-) -> Option<bool> {
+fn holds_until(model: &dyn Erased, part: &Part<'_>, last: usize, budget: Budget) -> Option<bool> {
     let end = part.operations[last].completed()?;
     let window = Window::until(model, &part.operations, end);
     let operations = window.operations();
@@ -125,7 +120,7 @@ fn holds_until<M: Model>(
         Some(Shortcut::Contradiction(_)) => Some(false),
         None => {
             let matter = visibility::that_matter(model, &operations, Consistency::Linearizable);
-            let operations: Vec<&OperationOf<M>> =
+            let operations: Vec<&Operation> =
                 matter.into_iter().map(|index| operations[index]).collect();
             search(model, &operations, Consistency::Linearizable, budget)
         }

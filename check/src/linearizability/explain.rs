@@ -2,21 +2,21 @@
 
 use crate::fact::Fact;
 use crate::finding::{Budget, Explanation, Stuck, WindowOperation};
-use crate::model::{Model, Shortcut};
+use crate::model::Shortcut;
 use crate::{interval, sorting};
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, State};
 use super::impasse::{self, Impasse};
 use super::inquiry::Inquiry;
 use super::narrate::Narrator;
 use super::parts::Part;
-use super::search::OperationOf;
 use super::shorten::{Earlier, SHORT, Short, shorten};
 use super::shrink::{READABLE, Shrunk};
 use super::sources::{Flaw, wrong_write};
 use super::visibility::{self, Visibility};
 use super::window::Window;
-use super::{candidate, kinds, shrink, trim};
+use super::{kinds, shrink, trim};
 
 /// The kind of contradiction that a window shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,9 +52,9 @@ impl Pattern {
 const SUSPECTS: usize = 100;
 
 /// Explains why no order explains the responses of `part` up to that of `last`.
-pub(super) fn explain<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
+pub(super) fn explain(
+    model: &dyn Erased,
+    part: &Part<'_>,
     last: usize,
     consistency: Consistency,
     budget: Budget,
@@ -85,12 +85,12 @@ pub(super) fn explain<M: Model>(
 }
 
 /// Returns a small window that shows why the response of `last` is wrong.
-fn smallest<'a, M: Model>(
-    model: &M,
-    part: &Part<'a, M>,
-    last: &'a OperationOf<M>,
-    inquiry: &Inquiry<'_, M>,
-) -> (Shrunk<'a, M>, Earlier<M::State>) {
+fn smallest<'a>(
+    model: &'a dyn Erased,
+    part: &Part<'a>,
+    last: &'a Operation,
+    inquiry: &Inquiry<'_>,
+) -> (Shrunk<'a>, Earlier<'a>) {
     let consistency = inquiry.consistency;
     let until = last.completed().filter(|_| consistency == Consistency::Linearizable);
     let early = until.map(|end| Window::until(model, &part.operations, end));
@@ -99,13 +99,11 @@ fn smallest<'a, M: Model>(
         _ => part.operations.clone(),
     };
     let known = || {
-        early.and_then(|early| {
-            match model.shortcut(&candidate::calls::<M>(&early.operations()))? {
-                Shortcut::Contradiction(calls) => {
-                    shrink::shrink_known(model, &operations, &calls, last, inquiry)
-                }
-                Shortcut::Order(_) => None,
+        early.and_then(|early| match model.shortcut(&early.operations())? {
+            Shortcut::Contradiction(calls) => {
+                shrink::shrink_known(model, &operations, &calls, last, inquiry)
             }
+            Shortcut::Order(_) => None,
         })
     };
     let shrunk = inquiry.with_reserve(|| {
@@ -119,14 +117,14 @@ fn smallest<'a, M: Model>(
 }
 
 /// Names the response of `last` as the wrong one, without any search.
-pub(super) fn unexplained<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
+pub(super) fn unexplained(
+    model: &dyn Erased,
+    part: &Part<'_>,
     last: usize,
     consistency: Consistency,
 ) -> Explanation {
     let last = part.operations[last];
-    let shown = interval::shown(last, model.describe(&last.input, last.output()));
+    let shown = interval::shown(last, model.describe(last.input, last.output()));
     Explanation {
         rule: consistency.rule(),
         key: part.key.as_deref().map(str::to_owned),
@@ -147,13 +145,13 @@ pub(super) fn unexplained<M: Model>(
 }
 
 /// Trims the window, or replaces it by a shorter one that leaves out how a state came about.
-fn shortest<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
-    mut shrunk: Shrunk<'a, M>,
-    last: &'a OperationOf<M>,
-    inquiry: &Inquiry<'_, M>,
-) -> (Shrunk<'a, M>, Earlier<M::State>) {
+fn shortest<'a>(
+    model: &'a dyn Erased,
+    operations: &[&'a Operation],
+    mut shrunk: Shrunk<'a>,
+    last: &'a Operation,
+    inquiry: &Inquiry<'_>,
+) -> (Shrunk<'a>, Earlier<'a>) {
     let window = shrunk.window.operations();
     let is_whole = window.iter().all(|operation| shrunk.window.words(operation).is_none());
     let places: Vec<_> = window.iter().map(|operation| operation.invoked.position).collect();
@@ -164,7 +162,7 @@ fn shortest<'a, M: Model>(
         let matter = inquiry.that_matter(operations);
         let all: Vec<_> = matter.into_iter().map(|index| operations[index]).collect();
         let is_shown =
-            |one: &&OperationOf<M>| is_whole && places.binary_search(&one.invoked.position).is_ok();
+            |one: &&Operation| is_whole && places.binary_search(&one.invoked.position).is_ok();
         let minimal: Vec<_> = operations.iter().copied().filter(is_shown).collect();
         shorten(model, (&all, &minimal), last, inquiry)
     };
@@ -174,7 +172,7 @@ fn shortest<'a, M: Model>(
         inquiry.with_reserve(|| trim::trim(model, &mut shrunk, inquiry));
     }
     let len = shrunk.window.kept.len();
-    let is_better = |short: &Short<'a, M>| match len {
+    let is_better = |short: &Short<'a>| match len {
         // A response alone would be told as one that nothing can have led to.
         1 => short.is_stale && short.operations.len() <= SHORT,
         _ => short.operations.len() < len && (short.shows_cause || len > READABLE),
@@ -192,12 +190,12 @@ fn shortest<'a, M: Model>(
 /// Returns these operations, and those invoked after `end` whose effect some of them may have
 /// observed. An operation that was pending at `end` is shown with its response, which must be
 /// explained too.
-fn with_later_sources<'a, M: Model>(
-    model: &M,
-    part: &Part<'a, M>,
+fn with_later_sources<'a>(
+    model: &dyn Erased,
+    part: &Part<'a>,
     kept: &[usize],
     end: u64,
-) -> Vec<&'a OperationOf<M>> {
+) -> Vec<&'a Operation> {
     let all = &part.operations;
     let visibility = Visibility::new(model, all);
     let later = all.partition_point(|operation| operation.invoked.time <= end);
@@ -220,11 +218,11 @@ fn with_later_sources<'a, M: Model>(
 }
 
 /// Explains why there is no valid order of `part`, by means of these operations.
-fn tell<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
-    (shrunk, earlier): (&Shrunk<'_, M>, &Earlier<M::State>),
-    inquiry: &Inquiry<'_, M>,
+fn tell(
+    model: &dyn Erased,
+    part: &Part<'_>,
+    (shrunk, earlier): (&Shrunk<'_>, &Earlier<'_>),
+    inquiry: &Inquiry<'_>,
 ) -> Explanation {
     let window = shrunk.window.operations();
     let start = match earlier {
@@ -243,11 +241,11 @@ fn tell<M: Model>(
         _ if witness.is_some() => (Pattern::Conflict, witness),
         Some((Flaw::Missing, _)) | None => classify(model, part, &prefix, stuck, consistency),
     };
-    let show = |operation: &OperationOf<M>| show(model, &shrunk.window, operation);
+    let show = |operation: &Operation| show(model, &shrunk.window, operation);
     let mut shown = window.clone();
     // An operation that failed or was invoked later is no part of the contradiction, but the
     // sentence mentions it.
-    let is_missing = |other: &&OperationOf<M>| window.iter().all(|shown| shown.id != other.id);
+    let is_missing = |other: &&Operation| window.iter().all(|shown| shown.id != other.id);
     shown.extend(against.filter(is_missing));
     sorting::sort_by_key(&mut shown, |operation| operation.invoked.position);
     let conflict = against.map(|other| (show(stuck), show(other)));
@@ -285,7 +283,7 @@ fn tell<M: Model>(
 }
 
 /// Returns the sentence that says what happened before the window.
-fn left_out<M: Model>(model: &M, earlier: &Earlier<M::State>) -> Option<String> {
+fn left_out(model: &dyn Erased, earlier: &Earlier<'_>) -> Option<String> {
     match earlier {
         Earlier::Nothing => None,
         Earlier::Detours => Some(" The operations not shown lead to the same state.".to_owned()),
@@ -298,28 +296,28 @@ fn left_out<M: Model>(model: &M, earlier: &Earlier<M::State>) -> Option<String> 
 
 /// Returns a hint if the response has text where other operations, or the states before it, have a
 /// number, or the other way round.
-fn confused<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
-    stuck: &OperationOf<M>,
+fn confused(
+    model: &dyn Erased,
+    part: &Part<'_>,
+    stuck: &Operation,
     states: &[String],
 ) -> Option<String> {
     let others = part.operations.iter().filter(|operation| operation.id != stuck.id);
-    let others = others.map(|operation| model.describe(&operation.input, None));
-    let answer = model.describe(&stuck.input, stuck.output());
+    let others = others.map(|operation| model.describe(operation.input, None));
+    let answer = model.describe(stuck.input, stuck.output());
     kinds::confused(&answer, states.iter().cloned().chain(others))
 }
 
 /// Returns the kind of contradiction at `stuck`, and the operation that contradicts it most
 /// directly.
-fn classify<'w, 'a: 'w, M: Model>(
-    model: &M,
-    part: &Part<'a, M>,
-    prefix: &[&'w OperationOf<M>],
-    stuck: &OperationOf<M>,
+fn classify<'w, 'a: 'w>(
+    model: &dyn Erased,
+    part: &Part<'a>,
+    prefix: &[&'w Operation],
+    stuck: &Operation,
     consistency: Consistency,
-) -> (Pattern, Option<&'w OperationOf<M>>) {
-    if model.step(&model.initial(), &stuck.input, stuck.output()).is_none() {
+) -> (Pattern, Option<&'w Operation>) {
+    if model.step(&model.initial(), stuck.input, stuck.output()).is_none() {
         let end = match consistency {
             Consistency::Linearizable => stuck.completed().map_or(u64::MAX, |at| at.time),
             Consistency::Sequential => u64::MAX,
@@ -339,7 +337,7 @@ fn classify<'w, 'a: 'w, M: Model>(
     }
     match conflicting(model, prefix, stuck, consistency) {
         None => (Pattern::OutOfThinAir, None),
-        Some(other) if precedes::<M>(other, stuck, consistency) => (Pattern::Stale, Some(other)),
+        Some(other) if precedes(other, stuck, consistency) => (Pattern::Stale, Some(other)),
         Some(other) => (Pattern::Conflict, Some(other)),
     }
 }
@@ -347,47 +345,43 @@ fn classify<'w, 'a: 'w, M: Model>(
 /// Returns whether the operation can have left a state that is neither the one before it nor the
 /// initial one. A compare-and-swap that expects a value that never existed cannot. Neither can an
 /// operation that only removes what another one put in.
-fn leaves_something<M: Model>(model: &M, part: &Part<'_, M>, operation: &OperationOf<M>) -> bool {
+fn leaves_something(model: &dyn Erased, part: &Part<'_>, operation: &Operation) -> bool {
     let initial = model.initial();
-    let changes = |state: &M::State| {
-        let after = model.step(state, &operation.input, None);
+    let changes = |state: &State<'_>| {
+        let after = model.step(state, operation.input, None);
         after.is_some_and(|after| after != *state && after != initial)
     };
-    let left = part.operations.iter().filter_map(|other| model.step(&initial, &other.input, None));
+    let left = part.operations.iter().filter_map(|other| model.step(&initial, other.input, None));
     changes(&initial) || left.into_iter().any(|state| changes(&state))
 }
 
 /// Returns those of `operations` whose effect the response of `reader` may show.
-fn seen_among<'o, 'a: 'o, M: Model>(
-    model: &'o M,
-    reader: &'o OperationOf<M>,
-    operations: &'o [&'a OperationOf<M>],
-) -> impl Iterator<Item = &'a OperationOf<M>> + 'o {
+fn seen_among<'o, 'a: 'o>(
+    model: &'o dyn Erased,
+    reader: &'o Operation,
+    operations: &'o [&'a Operation],
+) -> impl Iterator<Item = &'a Operation> + 'o {
     let visibility = Visibility::new(model, operations);
-    let is_seen = move |o: &&OperationOf<M>| o.id != reader.id && visibility.guessed(reader, o);
+    let is_seen = move |o: &&Operation| o.id != reader.id && visibility.guessed(reader, o);
     operations.iter().copied().filter(is_seen)
 }
 
 /// Returns the last operation placed before `stuck` that contradicts it: one that may have changed
 /// the state, or that must precede `stuck`.
-fn conflicting<'a, M: Model>(
-    model: &M,
-    prefix: &[&'a OperationOf<M>],
-    stuck: &OperationOf<M>,
+fn conflicting<'a>(
+    model: &dyn Erased,
+    prefix: &[&'a Operation],
+    stuck: &Operation,
     consistency: Consistency,
-) -> Option<&'a OperationOf<M>> {
-    let speaks_against = |operation: &&&OperationOf<M>| {
-        !model.is_pure(&operation.input, operation.output())
-            || precedes::<M>(operation, stuck, consistency)
+) -> Option<&'a Operation> {
+    let speaks_against = |operation: &&&Operation| {
+        !model.is_pure(operation.input, operation.output())
+            || precedes(operation, stuck, consistency)
     };
     prefix.iter().rev().find(speaks_against).copied()
 }
 
-fn precedes<M: Model>(
-    first: &OperationOf<M>,
-    second: &OperationOf<M>,
-    consistency: Consistency,
-) -> bool {
+fn precedes(first: &Operation, second: &Operation, consistency: Consistency) -> bool {
     let is_same_process = first.process == second.process;
     first.completed().is_some_and(|returned| {
         (consistency == Consistency::Linearizable && returned.time < second.invoked.time)
@@ -395,17 +389,13 @@ fn precedes<M: Model>(
     })
 }
 
-fn show<M: Model>(
-    model: &M,
-    window: &Window<'_, M>,
-    operation: &OperationOf<M>,
-) -> WindowOperation {
-    let whole = || model.describe(&operation.input, operation.output());
+fn show(model: &dyn Erased, window: &Window<'_>, operation: &Operation) -> WindowOperation {
+    let whole = || model.describe(operation.input, operation.output());
     interval::shown(operation, window.words(operation).map_or_else(whole, str::to_owned))
 }
 
-fn sentence<M: Model>(
-    part: &Part<'_, M>,
+fn sentence(
+    part: &Part<'_>,
     (consistency, pattern): (Consistency, Pattern),
     conflict: Option<&(WindowOperation, WindowOperation)>,
     stuck: &WindowOperation,

@@ -1,34 +1,34 @@
 //! Finds where the attempts to order a window end.
 
-use crate::model::Model;
 use crate::picture::Around;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, State};
 use super::inquiry::Inquiry;
-use super::search::{Answer, OperationOf, Search};
+use super::search::{Answer, Search};
 use super::window::Window;
 
 /// The response that no order of a window explains, and how the best attempt came there.
-pub(super) struct Impasse<'a, M: Model> {
-    pub(super) stuck: &'a OperationOf<M>,
-    pub(super) prefix: Vec<&'a OperationOf<M>>,
+pub(super) struct Impasse<'a> {
+    pub(super) stuck: &'a Operation,
+    pub(super) prefix: Vec<&'a Operation>,
     /// All states in which attempts reached the response; empty if they are not known.
     pub(super) states: Vec<String>,
     pub(super) around: Vec<Around>,
     /// An earlier response that is right only if `stuck` has another response.
-    pub(super) witness: Option<&'a OperationOf<M>>,
+    pub(super) witness: Option<&'a Operation>,
 }
 
 /// Returns the impasse of a window that begins in the state `start`.
-pub(super) fn find<'a, M: Model>(
-    model: &M,
-    window: &[&'a OperationOf<M>],
-    start: M::State,
-    inquiry: &Inquiry<'_, M>,
-) -> Impasse<'a, M> {
+pub(super) fn find<'a>(
+    model: &dyn Erased,
+    window: &[&'a Operation],
+    start: State<'_>,
+    inquiry: &Inquiry<'_>,
+) -> Impasse<'a> {
     let consistency = inquiry.consistency;
     let blamed = inquiry.blamed_in(window).filter(|_| consistency == Consistency::Linearizable);
-    let known = match blamed.and_then(OperationOf::<M>::completed) {
+    let known = match blamed.and_then(Operation::completed) {
         Some(end) => Window::until(model, window, end),
         None => Window::whole(window, (0..window.len()).collect()),
     };
@@ -53,19 +53,15 @@ pub(super) fn find<'a, M: Model>(
 }
 
 /// Returns the states before and after each operation, up to the first one that is impossible.
-fn around<'a, M: Model>(
-    model: &M,
-    start: M::State,
-    order: impl Iterator<Item = &'a OperationOf<M>>,
-) -> Vec<Around>
-where
-    M::Input: 'a,
-    M::Output: 'a,
-{
+fn around<'a>(
+    model: &'a dyn Erased,
+    start: State<'a>,
+    order: impl Iterator<Item = &'a Operation>,
+) -> Vec<Around> {
     let mut state = Some(start);
-    let one = |operation: &OperationOf<M>| {
+    let one = |operation: &Operation| {
         let before = state.take()?;
-        state = model.step(&before, &operation.input, operation.output());
+        state = model.step(&before, operation.input, operation.output());
         let after = state.as_ref().map(|after| model.describe_state(after));
         Some(Around { before: model.describe_state(&before), after })
     };

@@ -4,14 +4,15 @@ use std::cell::Cell;
 
 use crate::finding::Budget;
 use crate::history::OperationId;
-use crate::model::{Model, Shortcut};
+use crate::model::Shortcut;
 
 use super::consistency::Consistency;
-use super::search::{Answer, OperationOf, Search, WORDS_A_STEP};
+use super::erased::{Erased, Operation, State};
+use super::search::{Answer, Search, WORDS_A_STEP};
 use super::settle::{Found, settle};
 use super::shortcut::explains;
+use super::visibility;
 use super::window::Window;
-use super::{candidate, visibility};
 
 /// The steps of an explanation: a fixed number, some for each operation, and some for each step of
 /// the verdict.
@@ -26,8 +27,8 @@ const SHARE: u64 = 8;
 const SETUP: u64 = 2;
 
 /// The response that is to be explained, and the steps that are left for that.
-pub(super) struct Inquiry<'m, M> {
-    model: &'m M,
+pub(super) struct Inquiry<'m> {
+    model: &'m dyn Erased,
     pub(super) consistency: Consistency,
     blamed: OperationId,
     /// The operation that outdated the response, if every window must show how it did.
@@ -43,9 +44,9 @@ pub(super) fn budget(limit: Budget, operations: usize, steps: u64) -> Budget {
     Budget { steps: steps.min(limit.steps), ..limit }
 }
 
-impl<'m, M: Model> Inquiry<'m, M> {
+impl<'m> Inquiry<'m> {
     pub(super) fn new(
-        model: &'m M,
+        model: &'m dyn Erased,
         blamed: OperationId,
         consistency: Consistency,
         budget: Budget,
@@ -89,14 +90,14 @@ impl<'m, M: Model> Inquiry<'m, M> {
     }
 
     /// Runs a new search for at most this many steps.
-    pub(super) fn run(&self, search: &mut Search<'_, M>, most: u64) -> Answer {
+    pub(super) fn run(&self, search: &mut Search<'_, '_>, most: u64) -> Answer {
         let budget = self.allowance();
         let answer = search.run(Budget { steps: budget.steps.min(most), ..budget });
         self.charge(search.work() + SETUP * search.size() as u64);
         answer
     }
 
-    fn settle(&self, operations: &[&OperationOf<M>]) -> Found {
+    fn settle(&self, operations: &[&Operation]) -> Found {
         let budget = self.allowance();
         let (found, mut steps) = if self.is_spent() {
             (Found::Spent, 0)
@@ -113,18 +114,14 @@ impl<'m, M: Model> Inquiry<'m, M> {
     }
 
     /// Returns whether these operations certainly have no valid order.
-    pub(super) fn is_violated(&self, operations: &[&OperationOf<M>]) -> bool {
+    pub(super) fn is_violated(&self, operations: &[&Operation]) -> bool {
         matches!(self.settle(operations), Found::None(..))
     }
 
     /// Returns a linearization of these operations, if one is found.
-    pub(super) fn order<'a>(
-        &self,
-        operations: &[&'a OperationOf<M>],
-    ) -> Option<Vec<&'a OperationOf<M>>> {
+    pub(super) fn order<'a>(&self, operations: &[&'a Operation]) -> Option<Vec<&'a Operation>> {
         self.charge(operations.len() as u64);
-        if let Some(Shortcut::Order(order)) =
-            self.model.shortcut(&candidate::calls::<M>(operations))
+        if let Some(Shortcut::Order(order)) = self.model.shortcut(operations)
             && explains(self.model, operations, &order)
         {
             return Some(pick(operations, &order));
@@ -135,19 +132,16 @@ impl<'m, M: Model> Inquiry<'m, M> {
     }
 
     /// Returns the operations without those of unknown outcome that none can have observed.
-    pub(super) fn observable<'a>(
-        &self,
-        operations: &[&'a OperationOf<M>],
-    ) -> Vec<&'a OperationOf<M>> {
+    pub(super) fn observable<'a>(&self, operations: &[&'a Operation]) -> Vec<&'a Operation> {
         pick(operations, &visibility::that_matter(self.model, operations, self.consistency))
     }
 
     /// Like [`visibility::that_matter`], but also keeps what mattered before the blamed response.
-    pub(super) fn that_matter(&self, operations: &[&OperationOf<M>]) -> Vec<usize> {
+    pub(super) fn that_matter(&self, operations: &[&Operation]) -> Vec<usize> {
         let mut matter = visibility::that_matter(self.model, operations, self.consistency);
         if matter.len() < operations.len()
             && self.consistency == Consistency::Linearizable
-            && let Some(end) = self.blamed_in(operations).and_then(OperationOf::<M>::completed)
+            && let Some(end) = self.blamed_in(operations).and_then(Operation::completed)
         {
             let before = Window::before(self.model, operations, end);
             let places =
@@ -159,16 +153,13 @@ impl<'m, M: Model> Inquiry<'m, M> {
         matter
     }
 
-    pub(super) fn blamed_in<'a>(
-        &self,
-        operations: &[&'a OperationOf<M>],
-    ) -> Option<&'a OperationOf<M>> {
+    pub(super) fn blamed_in<'a>(&self, operations: &[&'a Operation]) -> Option<&'a Operation> {
         operations.iter().copied().find(|operation| operation.id == self.blamed)
     }
 
     /// Returns whether these operations show the violation: they hold before the blamed response,
     /// and not with it. Sequential consistency has no such response, so any violation counts there.
-    pub(super) fn is_shown_by(&self, operations: &[&OperationOf<M>]) -> bool {
+    pub(super) fn is_shown_by(&self, operations: &[&Operation]) -> bool {
         if self.consistency == Consistency::Sequential {
             return self.is_violated(operations);
         }
@@ -189,10 +180,10 @@ impl<'m, M: Model> Inquiry<'m, M> {
     /// Returns the last operation of this order that makes the response of `blamed` wrong.
     pub(super) fn outdating(
         &self,
-        order: &[&OperationOf<M>],
-        blamed: &OperationOf<M>,
+        order: &[&Operation],
+        blamed: &Operation,
     ) -> Option<OperationId> {
-        let is_right = |state: &M::State| self.model.answers(state, &blamed.input, blamed.output());
+        let is_right = |state: &State<'_>| self.model.answers(state, blamed.input, blamed.output());
         let mut state = self.model.initial();
         let mut cause = None;
         for operation in order.iter().take_while(|operation| operation.id != blamed.id) {
@@ -206,12 +197,12 @@ impl<'m, M: Model> Inquiry<'m, M> {
     }
 
     /// Returns the state after the operation; `None` if it is impossible, or if no step is left.
-    pub(super) fn step(&self, state: &M::State, operation: &OperationOf<M>) -> Option<M::State> {
+    pub(super) fn step(&self, state: &State<'_>, operation: &Operation) -> Option<State<'m>> {
         if self.is_spent() {
             return None;
         }
         self.charge(1 + self.model.weight(state) as u64 / WORDS_A_STEP);
-        self.model.step(state, &operation.input, operation.output())
+        self.model.step(state, operation.input, operation.output())
     }
 }
 

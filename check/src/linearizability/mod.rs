@@ -9,6 +9,7 @@
 mod candidate;
 mod consistency;
 mod earliest;
+mod erased;
 mod explain;
 mod impasse;
 mod inquiry;
@@ -46,6 +47,7 @@ pub use stream::Stream;
 pub use subjects::{SUBJECTS, examine_records};
 
 use consistency::Consistency;
+use erased::{Erased, Operation, Typed, numbered};
 use parts::Part;
 use settle::{Found, Since, search, settle};
 use shortcut::shortcut;
@@ -100,9 +102,19 @@ pub fn examine<M: Model>(
     budget: Budget,
     detail: Detail,
 ) -> Examined {
-    let parts = parts::by_key(history, model);
-    let judged = parts.iter().map(|part| judge(model, part, Consistency::Linearizable, budget));
-    report(history, model, &parts, judged, (Consistency::Linearizable, budget), detail)
+    let (model, operations) =
+        (Typed::new(model, history.operations()), numbered(history.operations()));
+    examine_erased(&operations, &model, budget, detail)
+}
+
+fn examine_erased(
+    operations: &[Operation],
+    model: &dyn Erased,
+    budget: Budget,
+    detail: Detail,
+) -> Examined {
+    let parts = parts::by_key(operations, model);
+    check_parts(operations, model, &parts, (Consistency::Linearizable, budget), detail)
 }
 
 /// Returns whether the history is linearizable, without a witness or an explanation. Returns `None`
@@ -112,12 +124,14 @@ pub fn decide<M: Model>(
     model: &M,
     budget: Budget,
 ) -> Option<bool> {
-    decide_parts(model, &parts::by_key(history, model), Consistency::Linearizable, budget)
+    let (model, operations) =
+        (Typed::new(model, history.operations()), numbered(history.operations()));
+    decide_parts(&model, &parts::by_key(&operations, &model), Consistency::Linearizable, budget)
 }
 
-fn decide_parts<M: Model>(
-    model: &M,
-    parts: &[Part<'_, M>],
+fn decide_parts(
+    model: &dyn Erased,
+    parts: &[Part<'_>],
     consistency: Consistency,
     budget: Budget,
 ) -> Option<bool> {
@@ -132,9 +146,9 @@ fn decide_parts<M: Model>(
     is_decided.then_some(true)
 }
 
-fn decide_part<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
+fn decide_part(
+    model: &dyn Erased,
+    part: &Part<'_>,
     consistency: Consistency,
     budget: Budget,
 ) -> Option<bool> {
@@ -167,10 +181,22 @@ where
     M::Input: Sync,
     M::Output: Sync,
 {
-    let parts = parts::by_key(history, model);
+    let erase = || Box::new(Typed::new(model, history.operations())) as Box<dyn Erased>;
+    check_erased_on(threads, &numbered(history.operations()), &erase, budget)
+}
+
+/// An erased model cannot be shared, so each thread calls `erase` for its own.
+fn check_erased_on<'m>(
+    threads: NonZeroUsize,
+    operations: &[Operation],
+    erase: &(dyn Fn() -> Box<dyn Erased + 'm> + Sync),
+    budget: Budget,
+) -> Report {
+    let model = erase();
+    let parts = parts::by_key(operations, &*model);
     let judged: Vec<Mutex<Option<Judged>>> = parts.iter().map(|_| Mutex::new(None)).collect();
     let (next, first_violated) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
-    let work = || {
+    let work = |model: &dyn Erased| {
         loop {
             let index = next.fetch_add(1, Ordering::Relaxed);
             // Keys after a violated one are only checked later, up to the time of the violation.
@@ -187,42 +213,42 @@ where
     };
     std::thread::scope(|scope| {
         for _ in 1..threads.get().min(parts.len().max(1)) {
-            scope.spawn(work);
+            scope.spawn(|| work(&*erase()));
         }
-        work();
+        work(&*model);
     });
-    let judged = judged.into_iter().map(|one| {
+    let mut judged = judged.into_iter().map(|one| {
         let one = one.into_inner().unwrap_or_else(PoisonError::into_inner);
         one.expect("every key up to the first in violation was judged")
     });
-    report(history, model, &parts, judged, (Consistency::Linearizable, budget), Detail::Explanation)
-        .report
+    let rule = (Consistency::Linearizable, budget);
+    report(operations, &*model, &parts, &mut judged, rule, Detail::Explanation).report
 }
 
 /// Checks the parts one by one, from the smallest, up to the first violated one.
-fn check_parts<M: Model>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
-    parts: &[Part<'_, M>],
-    consistency: Consistency,
-    budget: Budget,
-) -> Report {
-    let judged = parts.iter().map(|part| judge(model, part, consistency, budget));
-    report(history, model, parts, judged, (consistency, budget), Detail::Explanation).report
+fn check_parts(
+    operations: &[Operation],
+    model: &dyn Erased,
+    parts: &[Part<'_>],
+    (consistency, budget): (Consistency, Budget),
+    detail: Detail,
+) -> Examined {
+    let mut judged = parts.iter().map(|part| judge(model, part, consistency, budget));
+    report(operations, model, parts, &mut judged, (consistency, budget), detail)
 }
 
 /// Combines the verdicts into a report, in the order of the parts, up to the first violated one.
-fn report<M: Model>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
-    parts: &[Part<'_, M>],
-    judged: impl Iterator<Item = Judged>,
+fn report(
+    operations: &[Operation],
+    model: &dyn Erased,
+    parts: &[Part<'_>],
+    judged: &mut dyn Iterator<Item = Judged>,
     (consistency, budget): (Consistency, Budget),
     detail: Detail,
 ) -> Examined {
     let (mut steps, mut orders, mut undecided) = (0, Vec::new(), Vec::new());
-    let report = |finding, steps| Report::new(finding, history.len(), parts.len(), steps);
-    let mut open: Vec<&Part<'_, M>> = Vec::new();
+    let report = |finding, steps| Report::new(finding, operations.len(), parts.len(), steps);
+    let mut open: Vec<&Part<'_>> = Vec::new();
     for (index, (part, judged)) in parts.iter().zip(judged).enumerate() {
         let key = part.key.as_deref().map(str::to_owned);
         steps += judged.steps;
@@ -249,16 +275,16 @@ fn report<M: Model>(
             }
         }
     }
-    let finding = if history.is_empty() {
+    let finding = if operations.is_empty() {
         Finding::Unknown(Unknown::NoOperations)
     } else if undecided.is_empty() {
-        let completed = history.operations().iter().filter(|o| o.output().is_some()).count();
+        let completed = operations.iter().filter(|o| o.output().is_some()).count();
         Finding::Holds(Witness::Orders(Orders { keys: orders, completed }))
     } else {
         Finding::Unknown(Unknown::BudgetSpent { budget, undecided, keys: parts.len(), steps })
     };
     report(finding, steps)
-        .requiring_evidence(history, |input, output| model.observes(input, output))
+        .requiring_evidence(operations, |input, output| model.observes(*input, output))
         .into()
 }
 
@@ -276,12 +302,7 @@ enum PartAnswer {
     Spent,
 }
 
-fn judge<M: Model>(
-    model: &M,
-    part: &Part<'_, M>,
-    consistency: Consistency,
-    budget: Budget,
-) -> Judged {
+fn judge(model: &dyn Erased, part: &Part<'_>, consistency: Consistency, budget: Budget) -> Judged {
     let all = &part.operations;
     if consistency == Consistency::Linearizable
         && let Some(known) = shortcut(model, all, budget)

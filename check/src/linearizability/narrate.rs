@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 
 use crate::fact::Fact;
 use crate::finding::Explanation;
-use crate::history::{Moment, Operation, OperationId, Outcome};
-use crate::model::{Model, describe_by_debug};
+use crate::history::{Moment, OperationId, Outcome};
 use crate::shown::precedes;
 use crate::sorting;
 
+use super::erased::{Erased, Input, Operation, Output, State};
 use super::inquiry::Inquiry;
 use super::parts::Part;
-use super::search::{OperationOf, Search};
+use super::search::Search;
 use super::sources::{Flaw, wrong_write};
 use super::visibility;
 use super::window::{Window, ending};
@@ -38,19 +38,19 @@ const HEAD: usize = 20;
 const TAIL: usize = 60;
 
 /// Tells why the response of `blamed` is wrong.
-pub(super) struct Narrator<'a, M: Model> {
-    pub(super) model: &'a M,
-    pub(super) part: &'a Part<'a, M>,
-    pub(super) blamed: &'a OperationOf<M>,
+pub(super) struct Narrator<'a> {
+    pub(super) model: &'a dyn Erased,
+    pub(super) part: &'a Part<'a>,
+    pub(super) blamed: &'a Operation,
     /// The moment of that response.
     pub(super) end: Moment,
     /// A valid order of the history before it, if one was found.
-    pub(super) order: Option<&'a [&'a OperationOf<M>]>,
+    pub(super) order: Option<&'a [&'a Operation]>,
     pub(super) explanation: &'a Explanation,
-    pub(super) inquiry: &'a Inquiry<'a, M>,
+    pub(super) inquiry: &'a Inquiry<'a>,
 }
 
-impl<M: Model> Narrator<'_, M> {
+impl<'a> Narrator<'a> {
     /// Returns a fact for the blamed operation and for each that contradicts it, in the order of time.
     pub(super) fn facts(&self) -> Vec<Fact> {
         let states = self.states();
@@ -104,7 +104,7 @@ impl<M: Model> Narrator<'_, M> {
                 remarks,
             });
         }
-        if let Some(key) = self.model.key(&self.blamed.input)
+        if let Some(key) = self.model.key(self.blamed.input)
             && !facts.iter().any(|fact| mentions(&fact.action, &key))
         {
             facts[0].action.extend([" on key ", &key]);
@@ -127,8 +127,8 @@ impl<M: Model> Narrator<'_, M> {
         let write = backwards
             .take_while(|operation| !ids.contains(&operation.id))
             .skip_while(|operation| !precedes(operation, self.blamed))
-            .find(|operation| !self.model.is_pure(&operation.input, operation.output()));
-        let write = write.filter(|write| self.model.replaces(&write.input, write.output()));
+            .find(|operation| !self.model.is_pure(operation.input, operation.output()));
+        let write = write.filter(|write| self.model.replaces(write.input, write.output()));
         ids.extend(write.map(|write| write.id));
         if !visibility::is_promised(self.model, self.blamed) {
             ids.extend(self.failed_source());
@@ -137,13 +137,13 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Returns the writes of the known order that lead to the states which the blamed operation can have found.
-    fn origin(&self) -> Option<Vec<&OperationOf<M>>> {
+    fn origin(&self) -> Option<Vec<&Operation>> {
         let order = self.order?;
         let earlier = order.iter().rposition(|it| precedes(it, self.blamed)).map_or(0, |at| at + 1);
         let mut state = self.model.initial();
         let mut writes = Vec::new();
         for &operation in &order[..earlier] {
-            if self.model.replaces(&operation.input, operation.output()) {
+            if self.model.replaces(operation.input, operation.output()) {
                 writes.clear();
                 writes.push(operation);
                 state = self.inquiry.step(&state, operation)?;
@@ -153,7 +153,7 @@ impl<M: Model> Narrator<'_, M> {
         }
         // A model need not say which writes replace its state. So the last ones are tried alone.
         let suffices = |first: &usize| {
-            let step = |state, write: &&OperationOf<M>| self.inquiry.step(&state, write);
+            let step = |state, write: &&Operation| self.inquiry.step(&state, write);
             writes[*first..].iter().try_fold(self.model.initial(), step).as_ref() == Some(&state)
         };
         let first = (0..writes.len()).rev().take(NAMED).find(suffices).unwrap_or(0);
@@ -167,7 +167,7 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Applies the operation, and returns whether it has changed the state.
-    fn changes(&self, state: &mut M::State, operation: &OperationOf<M>) -> Option<bool> {
+    fn changes(&self, state: &mut State<'a>, operation: &Operation) -> Option<bool> {
         let after = self.inquiry.step(state, operation)?;
         let before = std::mem::replace(state, after);
         Some(before != *state)
@@ -176,8 +176,8 @@ impl<M: Model> Narrator<'_, M> {
     /// Returns a failed operation that would explain the response if it had taken effect.
     fn failed_source(&self) -> Option<OperationId> {
         let until = Window::until(self.model, &self.part.operations, self.end);
-        let explains = |failed: &&&OperationOf<M>| {
-            let open = ending::<M>(failed, Outcome::Open, None);
+        let explains = |failed: &&&Operation| {
+            let open = ending(failed, Outcome::Open, None);
             let mut operations = until.operations();
             let place =
                 operations.partition_point(|it| it.invoked.position < open.invoked.position);
@@ -189,7 +189,7 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Returns some of the states that the blamed operation can have found.
-    fn states(&self) -> Vec<M::State> {
+    fn states(&self) -> Vec<State<'a>> {
         let mut states = self.inquiry.with_reserve(|| self.states_in_order()).unwrap_or_default();
         let until = Window::until(self.model, &self.part.operations, self.end);
         let operations = self.inquiry.observable(&until.operations());
@@ -205,18 +205,18 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Returns the states of the known order in which the blamed operation can take effect.
-    fn states_in_order(&self) -> Option<Vec<M::State>> {
+    fn states_in_order(&self) -> Option<Vec<State<'a>>> {
         let order: Vec<_> =
             self.order?.iter().copied().filter(|it| it.id != self.blamed.id).collect();
         let first = order.iter().rposition(|it| precedes(it, self.blamed)).map_or(0, |at| at + 1);
-        let replay = |state: M::State, operations: &[&OperationOf<M>]| {
+        let replay = |state: State<'a>, operations: &[&Operation]| {
             operations.iter().try_fold(state, |state, next| self.inquiry.step(&state, next))
         };
         let mut state = replay(self.model.initial(), &order[..first])?;
         let mut states = Vec::new();
         for (place, next) in order.iter().enumerate().skip(first) {
             if states.len() < TRIED
-                && let Some(after) = self.model.step(&state, &self.blamed.input, None)
+                && let Some(after) = self.model.step(&state, self.blamed.input, None)
                 && replay(after, &order[place..]).is_some()
             {
                 states.push(state.clone());
@@ -229,10 +229,10 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Returns a sentence with the responses that are right in these states, or else with the states.
-    fn expectation(&self, states: &[M::State]) -> Option<String> {
+    fn expectation(&self, states: &[State<'_>]) -> Option<String> {
         let mut responses = Vec::new();
         for state in states {
-            let listed = self.model.describe_responses(state, &self.blamed.input);
+            let listed = self.model.describe_responses(state, self.blamed.input);
             if listed.is_empty() {
                 responses.push(self.expected(state));
             }
@@ -241,12 +241,12 @@ impl<M: Model> Narrator<'_, M> {
         if let Some(mut responses) = responses.into_iter().collect::<Option<BTreeSet<_>>>() {
             // The states are only candidates. One in which the wrong response is right leads to no order.
             if let Some(output) = self.blamed.output() {
-                responses.remove(&format!("{output:?}"));
+                responses.remove(&self.model.debug_output(output));
             }
             // Two abridged values can look the same.
             let action = self
                 .model
-                .describe_action(&self.blamed.input, self.blamed.output())
+                .describe_action(self.blamed.input, self.blamed.output())
                 .unwrap_or_else(|| self.action(self.blamed));
             if long_tail(responses.first()?).is_some_and(|tail| action.contains(tail)) {
                 return None;
@@ -258,31 +258,45 @@ impl<M: Model> Narrator<'_, M> {
     }
 
     /// Returns the right response. A model can only accept responses, so those of the history are tried.
-    fn expected(&self, state: &M::State) -> Option<String> {
-        let input = &self.blamed.input;
+    fn expected(&self, state: &State<'_>) -> Option<String> {
+        let input = self.blamed.input;
         self.model.describe_expected(state, input).or_else(|| {
             // A model may ignore, or refuse with a panic, a response to another kind of operation.
-            let equal = self.part.operations.iter().filter(|other| other.input == *input);
+            let equal = self
+                .part
+                .operations
+                .iter()
+                .filter(|other| self.model.is_same_input(other.input, input));
             let mut outputs = equal.filter_map(|other| other.output()).take(TRIED);
             let right = outputs.find(|output| self.model.answers(state, input, Some(output)))?;
-            Some(self.own_description(input, Some(right)).unwrap_or_else(|| format!("{right:?}")))
+            Some(
+                self.own_description(input, Some(right))
+                    .unwrap_or_else(|| self.model.debug_output(right)),
+            )
         })
     }
 
     /// Returns the model's description, unless that is the default one.
-    fn own_description(&self, input: &M::Input, output: Option<&M::Output>) -> Option<String> {
+    fn own_description(&self, input: Input, output: Option<&Output>) -> Option<String> {
         let description = self.model.describe(input, output);
-        (description != describe_by_debug(input, output)).then_some(description)
+        let output =
+            output.map_or_else(|| "?".to_owned(), |output| self.model.debug_output(output));
+        let default = format!("{} -> {output}", self.model.debug_input(input));
+        (description != default).then_some(description)
     }
 
-    fn action(&self, operation: &OperationOf<M>) -> String {
-        let input = &operation.input;
+    fn action(&self, operation: &Operation) -> String {
+        let input = operation.input;
         let output = operation.output();
         let action = self.model.describe_action(input, output).unwrap_or_else(|| {
             match (self.own_description(input, output), output) {
                 (Some(description), _) => format!("called {description}"),
-                (None, Some(output)) => format!("called {input:?} and got {output:?}"),
-                (None, None) => format!("called {input:?}"),
+                (None, Some(output)) => format!(
+                    "called {} and got {}",
+                    self.model.debug_input(input),
+                    self.model.debug_output(output)
+                ),
+                (None, None) => format!("called {}", self.model.debug_input(input)),
             }
         });
         let action = abridged(&action);
@@ -304,7 +318,7 @@ const fn remark_on_write(flaw: Flaw) -> Option<&'static str> {
 }
 
 /// Returns the moment of the response, or that of the invocation if there is none.
-fn cited<I, O>(operation: &Operation<I, O>) -> Moment {
+fn cited(operation: &Operation) -> Moment {
     match operation.outcome {
         Outcome::Ok(_) | Outcome::Fail => operation.returned.unwrap_or(operation.invoked),
         Outcome::Info | Outcome::Open => operation.invoked,

@@ -1,9 +1,7 @@
 //! Finds a small part of a long history that contradicts itself.
 
-use crate::model::Model;
-
+use super::erased::{Erased, Operation, State};
 use super::inquiry::Inquiry;
-use super::search::OperationOf;
 use super::visibility::{Facts, Visibility};
 
 /// How many operations each attempt begins with. Each of these is compared with every operation.
@@ -17,13 +15,13 @@ const COMPARED: usize = 100_000_000;
 /// from the response of `last` on. The result consists of the operations invoked last, those that
 /// influence the response of `last`, and all whose effect these may have observed. Returns `None`
 /// if such a part is not found quickly.
-pub(super) fn violated<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
-    last: &OperationOf<M>,
+pub(super) fn violated<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
+    last: &Operation,
     facts: &Facts,
-    inquiry: &Inquiry<'_, M>,
-) -> Option<Vec<&'a OperationOf<M>>> {
+    inquiry: &Inquiry<'_>,
+) -> Option<Vec<&'a Operation>> {
     let visibility = Visibility::new(model, operations);
     let bearing: Vec<usize> = (0..operations.len())
         .rev()
@@ -47,12 +45,12 @@ pub(super) fn violated<'a, M: Model>(
 
 /// Returns the operations in the queue, all whose effect they may have observed, all whose effect
 /// those may have observed, and so on. Returns `None` if this takes too long.
-pub(super) fn with_sources<'a, M: Model>(
-    visibility: &Visibility<'_, M>,
-    operations: &[&'a OperationOf<M>],
+pub(super) fn with_sources<'a>(
+    visibility: &Visibility<'_>,
+    operations: &[&'a Operation],
     mut queue: Vec<usize>,
     facts: &Facts,
-) -> Option<Vec<&'a OperationOf<M>>> {
+) -> Option<Vec<&'a Operation>> {
     let mut is_kept = vec![false; operations.len()];
     let mut compared = 0;
     while let Some(index) = queue.pop() {
@@ -69,11 +67,11 @@ pub(super) fn with_sources<'a, M: Model>(
 }
 
 /// Returns whether the operation alone changes whether the response of `last` is right.
-fn bears<M: Model>(model: &M, operation: &OperationOf<M>, last: &OperationOf<M>) -> bool {
-    let answers = |state: &M::State| model.answers(state, &last.input, last.output());
+fn bears(model: &dyn Erased, operation: &Operation, last: &Operation) -> bool {
+    let answers = |state: &State<'_>| model.answers(state, last.input, last.output());
     let initial = model.initial();
-    !model.is_pure(&operation.input, operation.output())
+    !model.is_pure(operation.input, operation.output())
         && model
-            .step(&initial, &operation.input, None)
+            .step(&initial, operation.input, None)
             .is_some_and(|after| answers(&after) != answers(&initial))
 }

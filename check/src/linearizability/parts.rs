@@ -3,28 +3,27 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use crate::history::History;
-use crate::model::Model;
+use crate::pool::PooledMap;
 use crate::sorting;
 
-use super::search::OperationOf;
+use super::erased::{Erased, Operation};
 
 /// The operations on one key, or on several keys that operations touch together, in the order of
 /// their invocations.
-pub(super) struct Part<'a, M: Model> {
+pub(super) struct Part<'a> {
     pub(super) key: Option<Cow<'a, str>>,
-    pub(super) operations: Vec<&'a OperationOf<M>>,
+    pub(super) operations: Vec<&'a Operation>,
     /// The operations that failed. They are not searched, but a response may show that one took
     /// effect.
-    pub(super) failed: Vec<&'a OperationOf<M>>,
+    pub(super) failed: Vec<&'a Operation>,
 }
 
-impl<'a, M: Model> Part<'a, M> {
+impl<'a> Part<'a> {
     fn new(key: Option<Cow<'a, str>>) -> Self {
         Self { key, operations: Vec::new(), failed: Vec::new() }
     }
 
-    fn push(&mut self, operation: &'a OperationOf<M>) {
+    fn push(&mut self, operation: &'a Operation) {
         if operation.is_failed() {
             self.failed.push(operation);
         } else {
@@ -34,50 +33,48 @@ impl<'a, M: Model> Part<'a, M> {
 }
 
 /// Returns the whole history as one part.
-pub(super) fn whole<M: Model>(history: &History<M::Input, M::Output>) -> Vec<Part<'_, M>> {
+pub(super) fn whole(operations: &[Operation]) -> Vec<Part<'_>> {
     let mut part = Part::new(None);
-    for operation in history.operations() {
+    for operation in operations {
         part.push(operation);
     }
-    if history.is_empty() { Vec::new() } else { vec![part] }
+    if operations.is_empty() { Vec::new() } else { vec![part] }
 }
 
 /// Returns the history partitioned by key. Parts with fewer operations come first, then parts are
 /// in the order of their names.
-pub(super) fn by_key<'a, M: Model>(
-    history: &'a History<M::Input, M::Output>,
-    model: &M,
-) -> Vec<Part<'a, M>> {
-    let operations = history.operations();
-    let mut parts = if operations.iter().all(|o| model.key(&o.input).is_some()) {
-        let mut by_key = BTreeMap::new();
-        for operation in operations {
-            let key = model.key(&operation.input);
-            by_key.entry(key.clone()).or_insert_with(|| Part::new(key)).push(operation);
-        }
-        by_key.into_values().collect()
-    } else if operations.iter().all(|o| !model.keys(&o.input).is_empty()) {
-        by_component(history, model)
+pub(super) fn by_key<'a>(operations: &'a [Operation], model: &'a dyn Erased) -> Vec<Part<'a>> {
+    let mut parts = if let Some(parts) = by_single_key(operations, model) {
+        parts
+    } else if operations.iter().all(|o| !model.keys(o.input).is_empty()) {
+        by_component(operations, model)
     } else {
-        whole(history)
+        whole(operations)
     };
     // The sort is stable, so parts of equal size stay in the order of their names.
     sorting::sort_by_key(&mut parts, |part| part.operations.len());
     parts
 }
 
+/// Returns a part for each key, in the order of the keys, unless some operation has no key.
+fn by_single_key<'a>(operations: &'a [Operation], model: &'a dyn Erased) -> Option<Vec<Part<'a>>> {
+    let mut parts = PooledMap::new();
+    for operation in operations {
+        let key = model.key(operation.input)?;
+        parts.get_or_insert_with(key, || Part::new(model.key(operation.input))).push(operation);
+    }
+    Some(std::iter::from_fn(|| parts.pop_first()).collect())
+}
+
 /// Returns a part for each set of keys that are connected by operations on several of them, in the
 /// order of their first keys.
-fn by_component<'a, M: Model>(
-    history: &'a History<M::Input, M::Output>,
-    model: &M,
-) -> Vec<Part<'a, M>> {
+fn by_component<'a>(operations: &'a [Operation], model: &'a dyn Erased) -> Vec<Part<'a>> {
     let mut numbers = BTreeMap::new();
     // For each key, another key of its component. The root refers to itself.
     let mut parent: Vec<usize> = Vec::new();
-    for operation in history.operations() {
+    for operation in operations {
         let mut first = None;
-        for key in model.keys(&operation.input) {
+        for key in model.keys(operation.input) {
             let number = *numbers.entry(key).or_insert_with(|| {
                 parent.push(parent.len());
                 parent.len() - 1
@@ -91,9 +88,9 @@ fn by_component<'a, M: Model>(
     for (key, &number) in &numbers {
         names.entry(root(&mut parent, number)).or_default().push(key);
     }
-    let mut parts: BTreeMap<usize, Part<'a, M>> = BTreeMap::new();
-    for operation in history.operations() {
-        let keys = model.keys(&operation.input);
+    let mut parts: BTreeMap<usize, Part<'a>> = BTreeMap::new();
+    for operation in operations {
+        let keys = model.keys(operation.input);
         let root = root(&mut parent, numbers[&keys[0]]);
         let part = parts
             .entry(root)

@@ -16,7 +16,8 @@ use crate::model::{Model, Shortcut};
 use crate::models::monitors::zones::{self, Access, Kind};
 
 use super::candidate;
-use super::search::{Answer, OperationOf};
+use super::erased::{self, Erased};
+use super::search::Answer;
 
 /// What holds for a state in every valid order.
 #[derive(Clone, Copy, Default)]
@@ -52,9 +53,9 @@ pub(super) struct Reduced {
 
 impl Reduced {
     /// Returns `None` if the model has no automaton for these operations.
-    pub(super) fn new<M: Model>(model: &M, operations: &[&OperationOf<M>]) -> Option<Self> {
-        let automaton = model.automaton(&candidate::calls::<M>(operations))?;
-        let reduce = |(operation, &action): (&&OperationOf<M>, &Action)| {
+    pub(super) fn new(model: &dyn Erased, operations: &[&erased::Operation]) -> Option<Self> {
+        let automaton = model.automaton(operations)?;
+        let reduce = |(operation, &action): (&&erased::Operation, &Action)| {
             let Operation { id, process, invoked, returned, commit, .. } = **operation;
             let outcome = operation.output().map_or(Outcome::Info, |_| Outcome::Ok(()));
             let input = Input { action, target: None, is_last_read: false };
@@ -124,8 +125,8 @@ impl Reduced {
     }
 
     /// Decides a weaker question: it ignores what calls find in states that may occur twice. So [`Answer::None`] is
-    /// final, but an order must be verified.
-    pub(super) fn by_zones(&self) -> Answer {
+    /// final, but an order must be verified. `operations` are its own, numbered.
+    pub(super) fn by_zones(&self, operations: &[&erased::Operation]) -> Answer {
         let is_impossible = |(state, facts): (u32, &Facts)| {
             let is_taken = |writer: usize| self.operations[writer].input.target != Some(state);
             facts.must_occur && (!facts.can_occur || facts.writer.is_some_and(is_taken))
@@ -139,13 +140,13 @@ impl Reduced {
             facts.must_occur && facts.is_once && (facts.writer.is_some() || *state == initial)
         };
         let write = |before: Option<u32>| before.filter(is_unique).map_or(Kind::Write, Kind::Swap);
-        let operations: Vec<_> = self.operations.iter().collect();
         let mut accesses = Vec::with_capacity(operations.len());
-        for (index, call) in candidate::calls::<Self>(&operations).into_iter().enumerate() {
+        for (index, (invoked, returned)) in candidate::ranks(operations).into_iter().enumerate() {
+            let call = &self.operations[index];
             let unread = (self.facts.len() + index) as u32;
             let (value, kind) = match (call.input.target, call.input.action) {
                 (Some(state), _) => (state, write(self.facts[state as usize].before)),
-                _ if call.output.is_none() => continue,
+                _ if call.output().is_none() => continue,
                 (None, Action::Is(state)) if is_unique(&state) => (state, Kind::Read),
                 (None, Action::Is(_) | Action::IsNot(_) | Action::Touch) => continue,
                 (None, Action::Swap(from, _)) => (unread, write(Some(from))),
@@ -153,13 +154,7 @@ impl Reduced {
                     (unread, Kind::Write)
                 }
             };
-            accesses.push(Access {
-                index,
-                value,
-                kind,
-                invoked: call.invoked,
-                returned: call.returned,
-            });
+            accesses.push(Access { index, value, kind, invoked, returned });
         }
         match zones::decide(initial, &accesses) {
             Some(Shortcut::Order(order)) => Answer::Order(order),

@@ -24,19 +24,15 @@
 use std::collections::BTreeSet;
 
 use crate::finding::Budget;
-use crate::history::Operation;
-use crate::model::{Guard, Model};
-use crate::table::{States, Visited, footprint};
+use crate::table::Visited;
 
 use super::candidate::{self, Candidate, NONE};
 use super::consistency::Consistency;
-
-/// An operation of a history for model `M`.
-pub(crate) type OperationOf<M> = Operation<<M as Model>::Input, <M as Model>::Output>;
+use super::erased::{Erased, INITIAL, Operation, State, StateTable};
 
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(super) enum Answer {
     /// A valid order of the operations searched, as indexes.
     Order(Vec<usize>),
     /// There is no valid order.
@@ -47,11 +43,11 @@ pub(crate) enum Answer {
 
 /// Where the furthest attempts of a failed search ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Frontier {
+pub(super) struct Frontier {
     /// The operation that no attempt could linearize before its response.
-    pub(crate) stuck: usize,
+    pub(super) stuck: usize,
     /// The operations that the first attempt to reach this response had linearized, in order.
-    pub(crate) prefix: Vec<usize>,
+    pub(super) prefix: Vec<usize>,
     /// The numbers of all states in which an attempt reached this response.
     states: BTreeSet<u32>,
 }
@@ -89,9 +85,9 @@ struct Frame {
 }
 
 /// A search over some operations of a history, none of which failed.
-pub(crate) struct Search<'a, M: Model> {
-    model: &'a M,
-    operations: &'a [&'a OperationOf<M>],
+pub(super) struct Search<'m, 'a> {
+    model: &'m dyn Erased,
+    operations: &'a [&'a Operation],
     consistency: Consistency,
     completed: Vec<Candidate>,
     crashed: Vec<Candidate>,
@@ -106,9 +102,9 @@ pub(crate) struct Search<'a, M: Model> {
     /// The first completed operation that is not linearized.
     base: usize,
     remaining: usize,
-    states: States<M::State>,
+    states: Box<dyn StateTable<'m> + 'm>,
     state: u32,
-    guard: Option<Guard<M::State>>,
+    is_guarded: bool,
     /// For each state and operation, the number of the next state. Unused if there are more than
     /// [`REMEMBERED`] operations.
     transitions: Vec<u32>,
@@ -139,12 +135,12 @@ const WORDS_A_CONFIGURATION: u64 = 6;
 /// Bit sets with more words than this are run-length encoded in keys.
 const SHORT: usize = 8;
 
-impl<'a, M: Model> Search<'a, M> {
+impl<'m, 'a> Search<'m, 'a> {
     /// Creates a search. `operations` are in the order of their invocations, and none of them
     /// failed.
-    pub(crate) fn new(
-        model: &'a M,
-        operations: &'a [&'a OperationOf<M>],
+    pub(super) fn new(
+        model: &'m dyn Erased,
+        operations: &'a [&'a Operation],
         consistency: Consistency,
     ) -> Self {
         let (completed, crashed, order) = candidate::prepare(model, operations, consistency);
@@ -159,12 +155,8 @@ impl<'a, M: Model> Search<'a, M> {
             next[head as usize] = first;
             previous[head as usize] = last;
         }
-        let mut states = States::new();
-        let state = states.number(model.initial());
-        let guard = match consistency {
-            Consistency::Linearizable => model.guard(&candidate::calls::<M>(operations)),
-            Consistency::Sequential => None,
-        };
+        let mut states = model.state_table();
+        let is_guarded = consistency == Consistency::Linearizable && states.guard(operations);
         Self {
             model,
             operations,
@@ -179,8 +171,8 @@ impl<'a, M: Model> Search<'a, M> {
             next,
             previous,
             states,
-            state,
-            guard,
+            state: INITIAL,
+            is_guarded,
             transitions: Vec::new(),
             stack: Vec::new(),
             visited: Visited::new(),
@@ -194,25 +186,25 @@ impl<'a, M: Model> Search<'a, M> {
     }
 
     /// Makes the search record the frontier, which an explanation needs.
-    pub(crate) fn recording(mut self) -> Self {
+    pub(super) fn recording(mut self) -> Self {
         self.frontier = Some(Frontier { stuck: 0, prefix: Vec::new(), states: BTreeSet::new() });
         self
     }
 
     /// Removes the guard, which is derived from the responses of all operations.
-    pub(crate) fn unguarded(self) -> Self {
-        Self { guard: None, ..self }
+    pub(super) fn unguarded(self) -> Self {
+        Self { is_guarded: false, ..self }
     }
 
     /// Makes the search begin in this state. The guard assumes the initial one, so it is removed.
-    pub(crate) fn starting_at(mut self, state: &M::State) -> Self {
-        self.state = self.states.number_of(state);
+    pub(super) fn starting_at(mut self, state: &State<'_>) -> Self {
+        self.state = self.states.number(state);
         self.unguarded()
     }
 
     /// Removes the order of the operations of each process. With [`Consistency::Sequential`], no
     /// order is left then.
-    pub(crate) fn unordered(mut self) -> Self {
+    pub(super) fn unordered(mut self) -> Self {
         for one in self.completed.iter_mut().chain(&mut self.crashed) {
             one.predecessor = NONE;
         }
@@ -220,7 +212,7 @@ impl<'a, M: Model> Search<'a, M> {
     }
 
     /// Runs until the search ends or the budget is exhausted.
-    pub(crate) fn run(&mut self, budget: Budget) -> Answer {
+    pub(super) fn run(&mut self, budget: Budget) -> Answer {
         while self.remaining > 0 {
             if self.has_spent(budget) {
                 return Answer::Spent;
@@ -261,37 +253,37 @@ impl<'a, M: Model> Search<'a, M> {
     }
 
     /// Returns how many operations were tried so far.
-    pub(crate) fn steps(&self) -> u64 {
+    pub(super) fn steps(&self) -> u64 {
         self.steps
     }
 
     /// Returns whether a later response than the one that [blocked](Self::furthest) the search may
     /// have influenced it. The cause is a guard, which knows all responses, the order of two
     /// operations of one process in the same instant, or the response of a pending write.
-    pub(crate) fn knows_later_answers(&self) -> bool {
+    pub(super) fn knows_later_answers(&self) -> bool {
         let mut all = self.completed.iter().chain(&self.crashed);
         let blocked = self.furthest.0;
         let is_pending_write = |one: &Candidate| {
             one.invoked < blocked
                 && one.returned >= blocked
-                && !self.model.is_pure(&self.operations[one.index].input, None)
+                && !self.model.is_pure(self.operations[one.index].input, None)
         };
-        self.guard.is_some()
+        self.is_guarded
             || all.any(|one| one.predecessor != NONE)
             || self.completed.iter().any(is_pending_write)
     }
 
     /// Returns the index of the operation whose response no attempt got past, after a failed
     /// search.
-    pub(crate) fn furthest(&self) -> Option<usize> {
+    pub(super) fn furthest(&self) -> Option<usize> {
         self.completed.get(self.furthest.1 as usize).map(|candidate| candidate.index)
     }
 
     /// Returns how far a failed search came and every state that it could be in there, if this was
     /// [recorded](Self::recording).
-    pub(crate) fn into_frontier(self) -> Option<(Frontier, Vec<M::State>)> {
+    pub(super) fn into_frontier(self) -> Option<(Frontier, Vec<State<'m>>)> {
         let frontier = self.frontier?;
-        let states = frontier.states.iter().map(|&state| self.states.get(state).clone()).collect();
+        let states = frontier.states.iter().map(|&state| self.states.get(state)).collect();
         Some((frontier, states))
     }
 
@@ -477,22 +469,17 @@ impl<'a, M: Model> Search<'a, M> {
 
     fn compute(&mut self, Candidate { index, is_pure, .. }: Candidate) -> Option<u32> {
         let operation = self.operations[index];
-        let state = self.states.get(self.state);
-        if self.guard.as_ref().is_some_and(|allows| !allows(index, state)) {
+        if self.is_guarded && !self.states.allows(index, self.state) {
             return None;
         }
         if is_pure {
-            let is_right = self.model.answers(state, &operation.input, operation.output());
+            let is_right = self.states.answers(self.state, operation.input, operation.output());
             return is_right.then_some(self.state);
         }
-        let state = self.model.step(state, &operation.input, operation.output())?;
-        let (words, known) = (self.model.weight(&state) as u64, self.states.len());
-        let number = self.states.number(state);
-        self.made += words;
-        if self.states.len() > known {
-            self.held += footprint(self.states.get(number), words as usize);
-        }
-        Some(number)
+        let stepped = self.states.step(self.state, operation.input, operation.output())?;
+        self.made += stepped.made;
+        self.held += stepped.held;
+        Some(stepped.state)
     }
 
     fn is_enabled(&self, candidate: Candidate) -> bool {

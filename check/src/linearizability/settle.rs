@@ -5,16 +5,14 @@
 //! responses leave this open. Usually, only those are needed whose effect a response clearly shows.
 //! A valid order without the others is a valid order of the history. Conversely, remove the others
 //! and all operations that may have observed them. If the rest has no valid order, the history has
-//! none ([`Model::may_see`]).
+//! none ([`Model::may_see`](crate::Model::may_see)).
 
 use crate::finding::Budget;
-use crate::history::Operation;
-use crate::model::Model;
 
-use super::candidate;
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, Typed, numbered};
 use super::reduced::Reduced;
-use super::search::{Answer, OperationOf, Search};
+use super::search::{Answer, Search};
 use super::shortcut::explains;
 use super::visibility::{Visibility, is_over};
 
@@ -50,9 +48,9 @@ pub(super) enum Since {
 }
 
 /// Searches for a valid order of these operations. Also returns how many steps this took.
-pub(super) fn settle<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn settle(
+    model: &dyn Erased,
+    operations: &[&Operation],
     consistency: Consistency,
     budget: Budget,
 ) -> (Found, u64) {
@@ -92,14 +90,16 @@ fn settle_reduced(
     explains: &dyn Fn(&[usize]) -> bool,
     without_unseen: &dyn Fn() -> (Option<Found>, u64),
 ) -> (Found, u64) {
-    let operations: Vec<_> = reduced.operations.iter().collect();
+    let (model, operations) =
+        (Typed::new(reduced, &reduced.operations), numbered(&reduced.operations));
+    let operations: Vec<_> = operations.iter().collect();
     let steps = operations.len() as u64;
-    match reduced.by_zones() {
+    match reduced.by_zones(&operations) {
         Answer::Order(order) if explains(&order) => return (Found::Order(order), steps),
         Answer::None => return (Found::None(last_response(&operations), Since::NotAfter), steps),
         Answer::Order(_) | Answer::Spent => {}
     }
-    let mut search = Search::new(reduced, &operations, Consistency::Linearizable);
+    let mut search = Search::new(&model, &operations, Consistency::Linearizable);
     let answer = search.run(first);
     match finish(search, answer, (Consistency::Linearizable, budget), without_unseen) {
         // The automaton is derived from all responses.
@@ -110,8 +110,8 @@ fn settle_reduced(
 }
 
 /// Continues a search whose first steps gave this answer.
-fn finish<M: Model>(
-    mut search: Search<'_, M>,
+fn finish(
+    mut search: Search<'_, '_>,
     mut answer: Answer,
     (consistency, budget): (Consistency, Budget),
     without_unseen: &dyn Fn() -> (Option<Found>, u64),
@@ -137,21 +137,21 @@ fn finish<M: Model>(
 }
 
 /// Returns the operation that returned last.
-fn last_response<I, O>(operations: &[&Operation<I, O>]) -> usize {
+fn last_response(operations: &[&Operation]) -> usize {
     let returned = |index: &usize| operations[*index].completed().map(|at| (at.time, at.position));
     (0..operations.len()).max_by_key(returned).expect("a violation has a response")
 }
 
-struct Attempt<'a, M: Model> {
-    model: &'a M,
-    operations: &'a [&'a OperationOf<M>],
-    visibility: Visibility<'a, M>,
+struct Attempt<'a> {
+    model: &'a dyn Erased,
+    operations: &'a [&'a Operation],
+    visibility: Visibility<'a>,
     consistency: Consistency,
     budget: Budget,
     steps: u64,
 }
 
-impl<M: Model> Attempt<'_, M> {
+impl Attempt<'_> {
     /// Searches without the operations of unknown outcome whose effect no response clearly shows.
     /// Returns `None` if this decides nothing.
     fn without_unseen(&mut self) -> Option<Found> {
@@ -203,8 +203,7 @@ impl<M: Model> Attempt<'_, M> {
         let kept = places(&is_kept);
         match self.search(&kept) {
             (Answer::None, Some(stuck)) => {
-                let has_guard =
-                    || self.model.guard(&candidate::calls::<M>(self.operations)).is_some();
+                let has_guard = || self.model.state_table().guard(self.operations);
                 Some(match self.consistency {
                     Consistency::Sequential => Found::None(kept[stuck], Since::Exactly),
                     // A guard can block the search before the response that is wrong.
@@ -257,9 +256,9 @@ fn places(is_kept: &[bool]) -> Vec<usize> {
 }
 
 /// Returns whether an order explains the operations, or `None` if the budget was exhausted.
-pub(super) fn search<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn search(
+    model: &dyn Erased,
+    operations: &[&Operation],
     consistency: Consistency,
     budget: Budget,
 ) -> Option<bool> {

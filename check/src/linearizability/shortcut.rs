@@ -3,26 +3,26 @@
 use std::collections::BTreeMap;
 
 use crate::finding::Budget;
-use crate::model::{Model, Shortcut};
+use crate::model::Shortcut;
 
 use super::consistency::Consistency;
-use super::search::OperationOf;
+use super::erased::{Erased, Operation};
 use super::settle::search;
+use super::visibility;
 use super::window::Window;
-use super::{candidate, visibility};
 
 /// Returns the shortcut of the model for these operations, if there is one and if it is verified.
-pub(super) fn shortcut<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn shortcut(
+    model: &dyn Erased,
+    operations: &[&Operation],
     budget: Budget,
 ) -> Option<Shortcut> {
-    let known = model.shortcut(&candidate::calls::<M>(operations))?;
+    let known = model.shortcut(operations)?;
     let is_right = match &known {
         Shortcut::Order(order) => explains(model, operations, order),
         Shortcut::Contradiction(calls) => {
             let (operations, few) = visibility::with_writers(model, operations, calls);
-            let few: Window<'_, M> = match &model.remainder(&candidate::calls::<M>(&operations)) {
+            let few: Window<'_> = match &model.remainder(&operations) {
                 Some(remainder) => Window::part(&operations, few, remainder),
                 None => Window::whole(&operations, few),
             };
@@ -34,11 +34,7 @@ pub(super) fn shortcut<M: Model>(
 
 /// Returns whether the order explains every response, contains every completed operation and
 /// respects real time.
-pub(super) fn explains<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
-    order: &[usize],
-) -> bool {
+pub(super) fn explains(model: &dyn Erased, operations: &[&Operation], order: &[usize]) -> bool {
     let mut is_placed = vec![false; operations.len()];
     let mut latest_of = BTreeMap::new();
     let mut latest = 0;
@@ -52,8 +48,6 @@ pub(super) fn explains<M: Model>(
         }
         latest = latest.max(operation.invoked.time);
     }
-    let asked: Vec<_> =
-        order.iter().map(|&at| (&operations[at].input, operations[at].output())).collect();
     operations.iter().zip(is_placed).all(|(o, is_placed)| is_placed || o.output().is_none())
-        && model.explains(&asked)
+        && model.explains(operations, order)
 }

@@ -10,13 +10,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::model::Model;
 use crate::sorting;
 use crate::table::States;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, State};
 use super::inquiry::Inquiry;
-use super::search::{Answer, OperationOf, Search};
+use super::search::{Answer, Search};
 use super::visibility::{Visibility, is_over};
 use super::window::Window;
 
@@ -37,26 +37,26 @@ const CONFIGURATIONS: usize = 64;
 const STEPS: u64 = 20_000;
 
 /// What a window leaves out before its operations.
-pub(super) enum Earlier<S> {
+pub(super) enum Earlier<'m> {
     /// Nothing that its contradiction depends on.
     Nothing,
     /// Operations that lead to the same state as those shown.
     Detours,
     /// Operations that lead to this state.
-    State(S),
+    State(State<'m>),
 }
 
 /// A short window.
-pub(super) struct Short<'a, M: Model> {
-    pub(super) operations: Vec<&'a OperationOf<M>>,
-    pub(super) earlier: Earlier<M::State>,
+pub(super) struct Short<'a> {
+    pub(super) operations: Vec<&'a Operation>,
+    pub(super) earlier: Earlier<'a>,
     /// Whether an earlier state would have explained the last response.
     pub(super) is_stale: bool,
     /// Whether it shows the operation that ended this state, or shows how every state came about.
     pub(super) shows_cause: bool,
 }
 
-impl<M: Model> Short<'_, M> {
+impl Short<'_> {
     /// Returns whether no other window would be much easier to understand.
     pub(super) const fn is_good(&self) -> bool {
         self.is_stale && self.shows_cause && self.operations.len() <= SHORT
@@ -65,35 +65,35 @@ impl<M: Model> Short<'_, M> {
 
 /// Returns the best short window for `operations`, which contradict each other from the response of
 /// `last` on. `minimal` is a part of them that does so too, or empty.
-pub(super) fn shorten<'a, M: Model>(
-    model: &M,
-    (operations, minimal): (&[&'a OperationOf<M>], &[&'a OperationOf<M>]),
-    last: &'a OperationOf<M>,
-    inquiry: &Inquiry<'_, M>,
-) -> Option<Short<'a, M>> {
+pub(super) fn shorten<'a>(
+    model: &'a dyn Erased,
+    (operations, minimal): (&[&'a Operation], &[&'a Operation]),
+    last: &'a Operation,
+    inquiry: &Inquiry<'_>,
+) -> Option<Short<'a>> {
     let visibility = Visibility::new(model, operations);
     let shortener = Shortener { model, visibility, last, inquiry };
     let minimal = Some(minimal).filter(|minimal| minimal.len() < operations.len());
     let cut = [operations].into_iter().chain(minimal).filter_map(|all| shortener.by_cut(all));
-    let rank = |short: &Short<'a, M>| {
+    let rank = |short: &Short<'a>| {
         let is_whole = matches!(short.earlier, Earlier::Detours);
         (!short.is_stale, !short.shows_cause, !is_whole, short.operations.len())
     };
     cut.chain(shortener.overwritten(operations)).min_by_key(rank)
 }
 
-struct Shortener<'a, 'm, M: Model> {
-    model: &'m M,
-    visibility: Visibility<'m, M>,
-    last: &'a OperationOf<M>,
-    inquiry: &'m Inquiry<'m, M>,
+struct Shortener<'a, 'm> {
+    model: &'a dyn Erased,
+    visibility: Visibility<'m>,
+    last: &'a Operation,
+    inquiry: &'m Inquiry<'m>,
 }
 
-impl<'a, M: Model> Shortener<'a, '_, M> {
+impl<'a> Shortener<'a, '_> {
     /// Returns whether these operations, from this state on, hold before the last response and not with it.
-    fn is_violated(&self, operations: &[&OperationOf<M>], start: &M::State) -> bool {
+    fn is_violated(&self, operations: &[&Operation], start: &State<'_>) -> bool {
         let Some(end) = self.last.completed() else { return false };
-        let search = |window: Window<'_, M>| {
+        let search = |window: Window<'_>| {
             let operations = window.operations();
             let search = Search::new(self.model, &operations, Consistency::Linearizable);
             self.inquiry.run(&mut search.starting_at(start), STEPS)
@@ -104,22 +104,22 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
 
     /// Returns the last response and an operation that replaced all that it may have observed. This
     /// needs no cut, so it works however concurrent the history is.
-    fn overwritten(&self, operations: &[&'a OperationOf<M>]) -> Option<Short<'a, M>> {
+    fn overwritten(&self, operations: &[&'a Operation]) -> Option<Short<'a>> {
         let (last, initial) = (self.last, self.model.initial());
-        let is_between = |other: &&&OperationOf<M>| {
+        let is_between = |other: &&&Operation| {
             is_over(other, last)
-                && self.model.replaces(&other.input, other.output())
-                && self.model.answers(&initial, &other.input, other.output())
+                && self.model.replaces(other.input, other.output())
+                && self.model.answers(&initial, other.input, other.output())
         };
         let between = *operations.iter().rev().find(is_between)?;
         // A deletion only restores the initial state, which explains nothing without other sources.
-        let is_reset = |writer: &OperationOf<M>| {
-            self.model.replaces(&writer.input, writer.output())
-                && self.model.step(&initial, &writer.input, writer.output()).as_ref()
+        let is_reset = |writer: &Operation| {
+            self.model.replaces(writer.input, writer.output())
+                && self.model.step(&initial, writer.input, writer.output()).as_ref()
                     == Some(&initial)
-                && !self.model.answers(&initial, &last.input, last.output())
+                && !self.model.answers(&initial, last.input, last.output())
         };
-        let is_source = |writer: &&&OperationOf<M>| {
+        let is_source = |writer: &&&Operation| {
             ![last.id, between.id].contains(&writer.id)
                 && !is_over(last, writer)
                 && self.visibility.promised(last, writer)
@@ -135,7 +135,7 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
         is_violated.then_some(Short { operations, earlier, is_stale: true, shows_cause: true })
     }
 
-    fn by_cut(&self, operations: &[&'a OperationOf<M>]) -> Option<Short<'a, M>> {
+    fn by_cut(&self, operations: &[&'a Operation]) -> Option<Short<'a>> {
         let steps = self.inquiry.allowance().steps;
         let mut walk = Walk::new(self.model, operations, steps);
         let cuts = walk.cuts();
@@ -144,7 +144,7 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
     }
 
     /// Returns a window for the cut that this order leads to.
-    fn at(&self, walk: &Walk<'a, '_, M>, order: &[Link]) -> Option<Short<'a, M>> {
+    fn at(&self, walk: &Walk<'a, '_>, order: &[Link]) -> Option<Short<'a>> {
         let (&anchor, before) = order[..=order.iter().rposition(Link::changes)?].split_last()?;
         let (operations, end) = (walk.operations, walk.states.get(anchor.after));
         let mut is_placed = vec![false; operations.len()];
@@ -154,17 +154,19 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
         let tail = (0..operations.len()).filter(|&index| !is_placed[index]).collect();
         let tail = self.shrunk(operations, tail, end)?;
         let window = |lead: &[usize]| -> Vec<_> {
-            let all: BTreeSet<_> = lead.iter().chain(&tail).chain([&anchor.operation]).collect();
-            all.into_iter().map(|&index| operations[index]).collect()
+            let mut all = [lead, &tail, &[anchor.operation]].concat();
+            all.sort_unstable();
+            all.dedup();
+            all.into_iter().map(|index| operations[index]).collect()
         };
         let explains = |state: &u32| {
-            self.model.answers(walk.states.get(*state), &self.last.input, self.last.output())
+            self.model.answers(walk.states.get(*state), self.last.input, self.last.output())
         };
         // The state that the last response shows comes first, since a reader asks where it is from.
         let seen = before.iter().chain([&anchor]).rev().map(|link| link.before).find(explains);
         let leads_on = |state: &u32| {
             let anchor = operations[anchor.operation];
-            let after = self.model.step(walk.states.get(*state), &anchor.input, anchor.output());
+            let after = self.model.step(walk.states.get(*state), anchor.input, anchor.output());
             after.as_ref() == Some(end)
         };
         let (leads, is_stale) = (walk.leads(before), seen.is_some());
@@ -189,9 +191,9 @@ impl<'a, M: Model> Shortener<'a, '_, M> {
     /// contradicts `start`.
     fn shrunk(
         &self,
-        operations: &[&OperationOf<M>],
+        operations: &[&Operation],
         mut tail: Vec<usize>,
-        start: &M::State,
+        start: &State<'_>,
     ) -> Option<Vec<usize>> {
         let is_violated = |places: &[usize]| {
             let few: Vec<_> = places.iter().map(|&index| operations[index]).collect();
@@ -244,16 +246,16 @@ type Configuration = (u32, Vec<usize>);
 
 /// Follows all valid orders through a history. An operation takes effect only when a response
 /// needs it.
-struct Walk<'a, 'o, M: Model> {
-    model: &'o M,
-    operations: &'o [&'a OperationOf<M>],
-    states: States<M::State>,
+struct Walk<'a, 'o> {
+    model: &'a dyn Erased,
+    operations: &'o [&'a Operation],
+    states: States<State<'a>>,
     links: Vec<Link>,
     steps: u64,
 }
 
-impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
-    fn new(model: &'o M, operations: &'o [&'a OperationOf<M>], steps: u64) -> Self {
+impl<'a, 'o> Walk<'a, 'o> {
+    fn new(model: &'a dyn Erased, operations: &'o [&'a Operation], steps: u64) -> Self {
         let mut states = States::new();
         states.number(model.initial());
         Self { model, operations, states, links: Vec::new(), steps }
@@ -266,7 +268,8 @@ impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
         let response = |index: usize| Some((operations[index].completed()?, index));
         let mut responses: Vec<_> = (0..operations.len()).filter_map(response).collect();
         sorting::sort_by_key(&mut responses, |(at, _)| (at.time, at.position));
-        let mut reached = BTreeMap::from([((INITIAL, Vec::new()), None)]);
+        let mut reached = BTreeMap::new();
+        reached.insert((INITIAL, Vec::new()), None);
         let (mut invoked, mut pending, mut cuts) = (0, Vec::new(), Vec::new());
         for (at, returned) in responses {
             while operations.get(invoked).is_some_and(|next| next.invoked.time <= at.time) {
@@ -291,7 +294,8 @@ impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
         pending: &[usize],
         returned: usize,
     ) -> Option<BTreeMap<Configuration, Option<usize>>> {
-        let mut visited: BTreeSet<Configuration> = reached.keys().cloned().collect();
+        let mut visited = BTreeSet::new();
+        visited.extend(reached.keys().cloned());
         let (mut queue, mut next) = (Vec::from_iter(reached), BTreeMap::new());
         while let Some(((before, mut done), previous)) = queue.pop() {
             if let Ok(place) = done.binary_search(&returned) {
@@ -303,7 +307,7 @@ impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
                 let Err(place) = done.binary_search(&operation) else { continue };
                 let (state, one) = (self.states.get(before), self.operations[operation]);
                 self.steps = self.steps.checked_sub(1 + self.model.weight(state) as u64 / 4)?;
-                let Some(after) = self.model.step(state, &one.input, one.output()) else {
+                let Some(after) = self.model.step(state, one.input, one.output()) else {
                     continue;
                 };
                 let (after, mut done) = (self.states.number(after), done.clone());
@@ -327,7 +331,7 @@ impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
         let is_optional = |index: &usize| self.operations[*index].output().is_none();
         let is_read = |index: &usize| {
             let operation = self.operations[*index];
-            !is_optional(index) && self.model.is_pure(&operation.input, operation.output())
+            !is_optional(index) && self.model.is_pure(operation.input, operation.output())
         };
         one.0 == other.0
             && one.1.iter().all(|index| other.1.contains(index) || is_read(index))
@@ -345,10 +349,11 @@ impl<'a, 'o, M: Model> Walk<'a, 'o, M> {
     /// Returns for each state the fewest operations of this order that lead to it, if there are at
     /// most [`LEAD`]. Later operations are preferred.
     fn leads(&self, order: &[Link]) -> BTreeMap<u32, Vec<usize>> {
-        let mut leads = BTreeMap::from([(INITIAL, Vec::new())]);
+        let mut leads = BTreeMap::new();
+        leads.insert(INITIAL, Vec::new());
         for link in order.iter().filter(|link| link.changes()) {
             let one = self.operations[link.operation];
-            let alone = self.model.step(self.states.get(INITIAL), &one.input, one.output());
+            let alone = self.model.step(self.states.get(INITIAL), one.input, one.output());
             let is_enough = alone.as_ref() == Some(self.states.get(link.after));
             let Some(lead) = leads.get(if is_enough { &INITIAL } else { &link.before }) else {
                 continue;

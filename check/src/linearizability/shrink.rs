@@ -2,29 +2,26 @@
 //! and holds before it.
 //!
 //! Invariant: an operation is kept only together with all operations whose effect it may have
-//! observed ([`Model::may_see`], restricted by real time), or with a response that lacks their
-//! effect ([`Model::remainder`]). If the whole history had a linearization, removing the other
+//! observed ([`Model::may_see`](crate::Model::may_see), restricted by real time), or with a response that lacks their
+//! effect ([`Model::remainder`](crate::Model::remainder)). If the whole history had a linearization, removing the other
 //! operations from it would leave a linearization of the kept ones. So a violation of the kept
 //! operations is a violation of the whole history, and a stale read never shrinks to a read of a
 //! value that nobody wrote.
 
-use crate::model::{Model, Remainder};
-
-use super::candidate;
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, Remainder};
 use super::inquiry::Inquiry;
 use super::near;
-use super::search::OperationOf;
 use super::shorten::shorten;
 use super::visibility::{self, Facts, Visibility};
 use super::window::Window;
 
 /// The operations that are left, and whether nothing more can be removed.
-pub(crate) struct Shrunk<'a, M: Model> {
-    pub(super) window: Window<'a, M>,
+pub(super) struct Shrunk<'a> {
+    pub(super) window: Window<'a>,
     /// Whether nothing more can be removed. False if the budget was exhausted before this was
     /// certain.
-    pub(crate) is_minimal: bool,
+    pub(super) is_minimal: bool,
 }
 
 /// A window with more operations than this is hard to read.
@@ -44,14 +41,14 @@ const ENDLESS: usize = 1_000;
 const CHAIN: usize = 200;
 
 /// Shrinks `operations`, which contradict each other from the response of `last` on.
-pub(super) fn shrink<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
-    last: &OperationOf<M>,
-    inquiry: &Inquiry<'_, M>,
-) -> Shrunk<'a, M> {
+pub(super) fn shrink<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
+    last: &Operation,
+    inquiry: &Inquiry<'_>,
+) -> Shrunk<'a> {
     if operations.len() > LONG
-        && let Some(remainder) = model.remainder(&candidate::calls::<M>(operations))
+        && let Some(remainder) = model.remainder(operations)
     {
         return shrink_apart(model, operations, last, &remainder, inquiry);
     }
@@ -69,7 +66,7 @@ pub(super) fn shrink<'a, M: Model>(
     if whole.window.kept.len() <= READABLE {
         return whole;
     }
-    let Some(remainder) = model.remainder(&candidate::calls::<M>(operations)) else { return whole };
+    let Some(remainder) = model.remainder(operations) else { return whole };
     let apart = shrink_apart(model, operations, last, &remainder, inquiry);
     if apart.window.kept.len() < whole.window.kept.len() { apart } else { whole }
 }
@@ -77,7 +74,7 @@ pub(super) fn shrink<'a, M: Model>(
 /// Returns the observations that real time excludes. If there are few operations, overwritten
 /// effects are not excluded: a window with all effects that an operation may have observed is
 /// easier to follow.
-fn facts<M: Model>(model: &M, operations: &[&OperationOf<M>], consistency: Consistency) -> Facts {
+fn facts(model: &dyn Erased, operations: &[&Operation], consistency: Consistency) -> Facts {
     if operations.len() > LONG {
         Facts::new(model, operations, consistency)
     } else {
@@ -86,19 +83,19 @@ fn facts<M: Model>(model: &M, operations: &[&OperationOf<M>], consistency: Consi
 }
 
 /// Shrinks to a window in which responses lack the effects of removed operations.
-fn shrink_apart<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
-    last: &OperationOf<M>,
-    remainder: &Remainder<M::Output>,
-    inquiry: &Inquiry<'_, M>,
-) -> Shrunk<'a, M> {
+fn shrink_apart<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
+    last: &Operation,
+    remainder: &Remainder<'_>,
+    inquiry: &Inquiry<'_>,
+) -> Shrunk<'a> {
     let mut shrinker = Shrinker::new(operations, Rule::Adjust(remainder), inquiry);
     // The last response usually contradicts the writes alone.
     let is_needed =
         |index: &usize| operations[*index].id == last.id || !is_pure(model, operations[*index]);
     let few = (0..operations.len()).filter(is_needed).collect();
-    let few: Window<'_, M> = Window::part(operations, few, remainder);
+    let few: Window<'_> = Window::part(operations, few, remainder);
     if inquiry.is_shown_by(&few.operations()) {
         shrinker.kept = few.kept;
     }
@@ -113,17 +110,17 @@ fn shrink_apart<'a, M: Model>(
 ///
 /// If the model has a remainder, responses lack the effects of the other operations. But if there
 /// are few operations in total, whole responses are easier to read, so `None` is returned.
-pub(super) fn shrink_known<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
+pub(super) fn shrink_known<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
     few: &[usize],
-    last: &OperationOf<M>,
-    inquiry: &Inquiry<'_, M>,
-) -> Option<Shrunk<'a, M>> {
+    last: &Operation,
+    inquiry: &Inquiry<'_>,
+) -> Option<Shrunk<'a>> {
     let is_long = operations.len() > LONG;
     let (operations, few) = visibility::with_writers(model, operations, few);
     let operations = operations.as_slice();
-    let Some(remainder) = model.remainder(&candidate::calls::<M>(operations)) else {
+    let Some(remainder) = model.remainder(operations) else {
         // The contradiction rests on the responses that were known at that time. Later responses,
         // and those that show effects of other operations, need the operations that they may show.
         let facts = facts(model, operations, inquiry.consistency);
@@ -142,7 +139,7 @@ pub(super) fn shrink_known<'a, M: Model>(
     if !is_long {
         return None;
     }
-    let few: Window<'_, M> = Window::part(operations, few, &remainder);
+    let few: Window<'_> = Window::part(operations, few, &remainder);
     let mut shrinker = Shrinker::new(operations, Rule::Adjust(&remainder), inquiry);
     if !inquiry.is_shown_by(&few.operations()) {
         return None;
@@ -152,12 +149,12 @@ pub(super) fn shrink_known<'a, M: Model>(
 }
 
 /// Shrinks to a window with whole responses.
-fn shrink_whole<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
+fn shrink_whole<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
     facts: &Facts,
-    inquiry: &Inquiry<'_, M>,
-) -> Shrunk<'a, M> {
+    inquiry: &Inquiry<'_>,
+) -> Shrunk<'a> {
     let mut kept: Vec<usize> = (0..operations.len()).collect();
     // Pure operations are removed first: nothing can observe them, so the observation relation is
     // not needed.
@@ -184,9 +181,9 @@ fn shrink_whole<'a, M: Model>(
 }
 
 /// Returns for each operation those that may have observed its effect.
-pub(super) fn seen_by<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn seen_by(
+    model: &dyn Erased,
+    operations: &[&Operation],
     facts: &Facts,
 ) -> Vec<Vec<usize>> {
     let visibility = Visibility::new(model, operations);
@@ -200,17 +197,17 @@ pub(super) fn seen_by<M: Model>(
 }
 
 /// What happens to operations that may have observed a removed one.
-enum Rule<'a, M: Model> {
+enum Rule<'a> {
     /// They are removed too. Contains for each operation those that may have observed it.
     Remove(Vec<Vec<usize>>),
     /// They stay, but their responses lack its effect.
-    Adjust(&'a Remainder<M::Output>),
+    Adjust(&'a Remainder<'a>),
 }
 
-struct Shrinker<'a, 'h, M: Model> {
-    operations: &'a [&'h OperationOf<M>],
-    inquiry: &'a Inquiry<'a, M>,
-    rule: Rule<'a, M>,
+struct Shrinker<'a, 'h> {
+    operations: &'a [&'h Operation],
+    inquiry: &'a Inquiry<'a>,
+    rule: Rule<'a>,
     /// Whether to try to remove each operation.
     may_go: Vec<bool>,
     kept: Vec<usize>,
@@ -218,12 +215,8 @@ struct Shrinker<'a, 'h, M: Model> {
     is_minimal: bool,
 }
 
-impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
-    fn new(
-        operations: &'a [&'h OperationOf<M>],
-        rule: Rule<'a, M>,
-        inquiry: &'a Inquiry<'a, M>,
-    ) -> Self {
+impl<'a, 'h> Shrinker<'a, 'h> {
+    fn new(operations: &'a [&'h Operation], rule: Rule<'a>, inquiry: &'a Inquiry<'a>) -> Self {
         Self {
             operations,
             inquiry,
@@ -235,7 +228,7 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
     }
 
     /// Removes all that can be removed.
-    fn finish(mut self, remainder: &Remainder<M::Output>) -> Shrunk<'h, M> {
+    fn finish(mut self, remainder: &Remainder<'_>) -> Shrunk<'h> {
         self.run();
         let window = Window::part(self.operations, self.kept, remainder);
         Shrunk { window, is_minimal: self.is_minimal }
@@ -279,7 +272,7 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
 
     /// Returns the window without these operations, without those that depend on them, and without
     /// those that no longer matter then.
-    fn without(&self, removed: &[usize]) -> Window<'h, M> {
+    fn without(&self, removed: &[usize]) -> Window<'h> {
         let mut is_removed = vec![false; self.operations.len()];
         let mut queue = removed.to_vec();
         while let Some(index) = queue.pop() {
@@ -300,6 +293,6 @@ impl<'a, 'h, M: Model> Shrinker<'a, 'h, M> {
     }
 }
 
-fn is_pure<M: Model>(model: &M, operation: &OperationOf<M>) -> bool {
-    model.is_pure(&operation.input, operation.output())
+fn is_pure(model: &dyn Erased, operation: &Operation) -> bool {
+    model.is_pure(operation.input, operation.output())
 }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::model::{Model, Sources};
+use crate::model::Sources;
 use crate::shown::precedes;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation};
 use super::parts::Part;
-use super::search::OperationOf;
 
 /// What is wrong with one write in a value.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,21 +20,19 @@ pub(super) enum Flaw {
 }
 
 /// Returns a write that makes the response of `read` impossible, if the model can [split](Model::sources) that response.
-pub(super) fn wrong_write<'a, M: Model>(
-    model: &M,
-    part: &Part<'a, M>,
-    read: &OperationOf<M>,
+pub(super) fn wrong_write<'a>(
+    model: &dyn Erased,
+    part: &Part<'a>,
+    read: &Operation,
     consistency: Consistency,
-) -> Option<(Flaw, &'a OperationOf<M>)> {
+) -> Option<(Flaw, &'a Operation)> {
     let all: Vec<_> = part.operations.iter().chain(&part.failed).copied().collect();
-    let inputs: Vec<_> = all.iter().map(|operation| &operation.input).collect();
-    let Sources { writes: sources, only_grows } =
-        model.sources(&read.input, read.output()?, &inputs)?;
+    let Sources { writes: sources, only_grows } = model.sources(read, &all)?;
     let has_real_time = consistency == Consistency::Linearizable;
 
     let mut seen = BTreeSet::new();
     for write in sources.iter().map(|&index| all[index]) {
-        if model.is_pure(&write.input, write.output()) {
+        if model.is_pure(write.input, write.output()) {
             return None;
         }
         // The explanation of a value of one write is found without a split.
@@ -56,10 +54,10 @@ pub(super) fn wrong_write<'a, M: Model>(
     // A write may be absent because another one has overwritten it, but not if the value began before it.
     let first = all[*sources.first()?];
     let missing = part.operations.iter().find(|write| {
-        !model.is_pure(&write.input, write.output())
+        !model.is_pure(write.input, write.output())
             && !seen.contains(&write.id)
             && precedes(write, read)
-            && (only_grows || model.builds_on_state(&write.input) && precedes(first, write))
+            && (only_grows || model.builds_on_state(write.input) && precedes(first, write))
     });
     missing.map(|write| (Flaw::Missing, *write))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::aggregates::bounds;
 use crate::checker::{Checker, Options};
-use crate::finding::{Budget, Finding, Report};
+use crate::finding::{Budget, Report};
 use crate::history::History;
 use crate::model::Model;
 use crate::models::container::{self, Order};
@@ -17,9 +17,10 @@ use crate::record::{Place, ReadError, Records, Value};
 use crate::vocabulary::{Vocabulary, read_history};
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, Typed, numbered};
 use super::live::live;
 use super::words::{self, FailedCas, KeyedWords};
-use super::{Detail, Examined, examine, sequential};
+use super::{Detail, Examined, examine_erased, sequential};
 
 const CONSISTENCIES: &[&str] = &["linearizable", "sequential"];
 
@@ -201,9 +202,9 @@ where
     V: Vocabulary<Input = M::Input, Output = M::Output>,
     M: Model,
 {
-    let check = check_as(options)?;
+    let consistency = consistency(options)?;
     let history = read_history(records, &words)?;
-    Ok(reported(check, &history, &model, options, detail))
+    Ok(reported(consistency, &history, &model, options, detail))
 }
 
 /// The divisor of the budget for deciding whether a history that is not linearizable is
@@ -215,49 +216,60 @@ const SHARE: u64 = 16;
 const CONFIGURATIONS: u64 = 100_000;
 const CONFIGURATIONS_EACH: u64 = 10;
 
-/// Runs the check. If the history is not linearizable, also decides whether it is sequentially
-/// consistent.
+/// Runs the check, and draws the picture if the options ask for one.
 fn reported<M: Model>(
-    check: Check<M>,
+    consistency: Consistency,
     history: &History<M::Input, M::Output>,
     model: &M,
     options: &Options,
     detail: Detail,
 ) -> Examined {
-    let mut examined = check(history, model, options.budget, detail);
+    let (erased, operations) =
+        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let mut examined = match consistency {
+        Consistency::Linearizable => classified(&operations, &erased, options.budget, detail),
+        Consistency::Sequential => {
+            sequential::check_erased(&operations, &erased, options.budget).into()
+        }
+    };
+    if options.picture {
+        let picture = Picture::replayed(&examined.report.finding, history, model);
+        examined.report.picture = Some(Box::new(picture));
+    }
+    examined
+}
+
+/// Checks linearizability. If the history is not linearizable, also decides whether it is
+/// sequentially consistent.
+fn classified(
+    operations: &[Operation],
+    model: &dyn Erased,
+    budget: Budget,
+    detail: Detail,
+) -> Examined {
+    let mut examined = examine_erased(operations, model, budget, detail);
     let report = &mut examined.report;
-    if let Finding::Violated(explanation) = &report.finding
-        && detail == Detail::Explanation
-        && explanation.rule == Consistency::Linearizable.rule()
-    {
-        let Budget { steps, configurations } = options.budget;
-        let most = CONFIGURATIONS + CONFIGURATIONS_EACH * history.len() as u64;
+    if report.is_violated() && detail == Detail::Explanation {
+        let Budget { steps, configurations } = budget;
+        let most = CONFIGURATIONS + CONFIGURATIONS_EACH * operations.len() as u64;
         let budget = Budget { steps: steps / SHARE, configurations: configurations.min(most) };
-        let is_sequential = sequential::decide_by_search(history, model, budget);
+        let is_sequential = sequential::decide_by_search(operations, model, budget);
         let [linearizable, sequential] = [CONSISTENCIES[0], CONSISTENCIES[1]];
         report.strongest_kept =
             is_sequential.filter(|kept| *kept).map(|_| sequential).into_iter().collect();
         report.weakest_violated =
             vec![if is_sequential == Some(false) { sequential } else { linearizable }];
     }
-    if options.picture {
-        report.picture = Some(Box::new(Picture::replayed(&report.finding, history, model)));
-    }
     examined
 }
 
-/// Returns the check for the consistency that the options ask for.
-fn check_as<M: Model>(options: &Options) -> Result<Check<M>, ReadError> {
+/// Returns the consistency that the options ask for.
+fn consistency(options: &Options) -> Result<Consistency, ReadError> {
     Ok(match options.consistency_among(CONSISTENCIES)? {
-        "sequential" => {
-            |history, model, budget, _| sequential::check(history, model, budget).into()
-        }
-        _ => examine,
+        "sequential" => Consistency::Sequential,
+        _ => Consistency::Linearizable,
     })
 }
-
-type Check<M> =
-    fn(&History<<M as Model>::Input, <M as Model>::Output>, &M, Budget, Detail) -> Examined;
 
 fn register(
     options: &Options,
@@ -281,10 +293,10 @@ fn judge_kv(
     detail: Detail,
 ) -> Result<Examined, ReadError> {
     let (words, kv::From { initial }) = kv(options)?;
-    let check = check_as(options)?;
+    let consistency = consistency(options)?;
     let history = read_history(records, &words)?;
     let initial = initial.or_else(|| kv::empty_at_first(&history));
-    Ok(reported(check, &history, &kv::From { initial }, options, detail))
+    Ok(reported(consistency, &history, &kv::From { initial }, options, detail))
 }
 
 fn multi_register(

@@ -3,12 +3,12 @@
 //! show where a response comes from. A value that no operation can have made needs no deletion
 //! before it.
 
-use crate::model::Model;
 use crate::sorting;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation};
 use super::inquiry::Inquiry;
-use super::search::{Answer, OperationOf, Search};
+use super::search::{Answer, Search};
 use super::shrink::{Shrunk, seen_by};
 use super::visibility::{Facts, Visibility};
 
@@ -23,7 +23,7 @@ const UNORDERED: u64 = 2_000;
 
 /// Continues to shrink the window: removes operations even if others that may have observed them
 /// remain.
-pub(super) fn trim<M: Model>(model: &M, shrunk: &mut Shrunk<'_, M>, inquiry: &Inquiry<'_, M>) {
+pub(super) fn trim(model: &dyn Erased, shrunk: &mut Shrunk<'_>, inquiry: &Inquiry<'_>) {
     let operations = shrunk.window.operations();
     if operations.len() > MAX_OPERATIONS {
         return;
@@ -34,7 +34,7 @@ pub(super) fn trim<M: Model>(model: &M, shrunk: &mut Shrunk<'_, M>, inquiry: &In
     // Acquisitions and releases may observe each other, and their number matters. So none of them
     // can stand for others, and none is removed.
     let counts = |place: usize| {
-        let input = &operations[place].input;
+        let input = operations[place].input;
         let once = model.step(&model.initial(), input, None);
         let is_mutual = |&other: &usize| seen_by[other].contains(&place);
         once.as_ref().is_none_or(|state| model.step(state, input, None) != once)
@@ -75,15 +75,15 @@ pub(super) fn trim<M: Model>(model: &M, shrunk: &mut Shrunk<'_, M>, inquiry: &In
 }
 
 /// Tries to remove operations of a window, which are identified by their indexes there.
-struct Trimmer<'a, M: Model> {
-    model: &'a M,
-    operations: &'a [&'a OperationOf<M>],
+struct Trimmer<'a> {
+    model: &'a dyn Erased,
+    operations: &'a [&'a Operation],
     seen_by: Vec<Vec<usize>>,
     twins: Vec<Vec<usize>>,
-    inquiry: &'a Inquiry<'a, M>,
+    inquiry: &'a Inquiry<'a>,
 }
 
-impl<M: Model> Trimmer<'_, M> {
+impl Trimmer<'_> {
     /// Returns whether `left`, a part of `kept`, shows the contradiction as well. `gone` are all
     /// operations removed so far, including those not in `left`.
     fn is_enough(&self, left: &[usize], kept: &[usize], gone: &[usize]) -> bool {
@@ -95,7 +95,7 @@ impl<M: Model> Trimmer<'_, M> {
             && self.inquiry.undecided() == undecided
     }
 
-    fn few(&self, places: &[usize]) -> Vec<&OperationOf<M>> {
+    fn few(&self, places: &[usize]) -> Vec<&Operation> {
         places.iter().map(|&place| self.operations[place]).collect()
     }
 
@@ -154,22 +154,22 @@ impl<M: Model> Trimmer<'_, M> {
 
 /// Returns for each operation the others with the same effect, if the effect is the same however
 /// often it is repeated.
-fn twins<M: Model>(model: &M, operations: &[&OperationOf<M>]) -> Vec<Vec<usize>> {
+fn twins(model: &dyn Erased, operations: &[&Operation]) -> Vec<Vec<usize>> {
     let initial = model.initial();
-    let effect = |operation: &OperationOf<M>| {
-        let is_pure = model.is_pure(&operation.input, operation.output());
-        let after = || model.step(&initial, &operation.input, operation.output());
+    let effect = |operation: &Operation| {
+        let is_pure = model.is_pure(operation.input, operation.output());
+        let after = || model.step(&initial, operation.input, operation.output());
         if is_pure { None } else { after().filter(|after| *after != initial) }
     };
-    let twins = |(place, operation): (usize, &&OperationOf<M>)| {
+    let twins = |(place, operation): (usize, &&Operation)| {
         let once = effect(operation);
-        let again = once.as_ref().and_then(|once| model.step(once, &operation.input, None));
+        let again = once.as_ref().and_then(|once| model.step(once, operation.input, None));
         if once.is_none() || once != again {
             return Vec::new();
         }
         let is_twin = |&other: &usize| {
             other != place
-                && operations[other].input == operation.input
+                && model.is_same_input(operations[other].input, operation.input)
                 && effect(operations[other]) == once
         };
         (0..operations.len()).filter(is_twin).collect()

@@ -1,16 +1,12 @@
 //! The observation relation: which operation may have observed the effect of which other one
-//! ([`Model::may_see`]).
+//! ([`Model::may_see`](crate::Model::may_see)).
 
-use crate::history::Operation;
-use crate::model::Model;
-
-use super::candidate;
 use super::consistency::Consistency;
-use super::search::OperationOf;
+use super::erased::{Erased, Operation};
 
 /// Decides for pairs of operations of a window or key whether one may have observed the other.
-pub(super) struct Visibility<'a, M> {
-    model: &'a M,
+pub(super) struct Visibility<'a> {
+    model: &'a dyn Erased,
     /// The time of the first invocation of an operation that builds on the state; `None` if there
     /// is none.
     first_part: Option<u64>,
@@ -26,15 +22,15 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    pub(super) fn new<M: Model>(
-        model: &M,
-        operations: &[&OperationOf<M>],
+    pub(super) fn new(
+        model: &dyn Erased,
+        operations: &[&Operation],
         consistency: Consistency,
     ) -> Self {
-        let is_replacing = |o: &&&OperationOf<M>| {
-            model.replaces(&o.input, o.output()) && !model.is_pure(&o.input, o.output())
+        let is_replacing = |o: &&&Operation| {
+            model.replaces(o.input, o.output()) && !model.is_pure(o.input, o.output())
         };
-        let interval = |o: &&OperationOf<M>| Some((o.invoked.time, o.completed()?.time));
+        let interval = |o: &&Operation| Some((o.invoked.time, o.completed()?.time));
         let mut replaced: Vec<(u64, u64)> =
             operations.iter().filter(is_replacing).filter_map(interval).collect();
         replaced.sort_unstable();
@@ -47,9 +43,9 @@ impl Facts {
     }
 
     /// Like [`new`](Self::new), but does not exclude effects that were overwritten.
-    pub(super) fn of_order<M: Model>(
-        model: &M,
-        operations: &[&OperationOf<M>],
+    pub(super) fn of_order(
+        model: &dyn Erased,
+        operations: &[&Operation],
         consistency: Consistency,
     ) -> Self {
         Self { replaced: Vec::new(), ..Self::new(model, operations, consistency) }
@@ -57,7 +53,7 @@ impl Facts {
 
     /// Returns whether an operation that replaces the state certainly comes between the writer and
     /// the reader.
-    fn separate<I, O>(&self, reader: &Operation<I, O>, writer: &Operation<I, O>) -> bool {
+    fn separate(&self, reader: &Operation, writer: &Operation) -> bool {
         if !self.is_timed {
             return false;
         }
@@ -67,49 +63,43 @@ impl Facts {
     }
 }
 
-impl<'a, M: Model> Visibility<'a, M> {
+impl<'a> Visibility<'a> {
     /// Creates a relation for pairs of `operations`.
-    pub(super) fn new(model: &'a M, operations: &[&OperationOf<M>]) -> Self {
-        let parts = operations.iter().filter(|o| model.builds_on_state(&o.input));
+    pub(super) fn new(model: &'a dyn Erased, operations: &[&Operation]) -> Self {
+        let parts = operations.iter().filter(|o| model.builds_on_state(o.input));
         Self { model, first_part: parts.map(|o| o.invoked.time).min() }
     }
 
     /// Returns the answer of the model. A pure operation has no effect to observe.
-    fn told(
-        &self,
-        reader: &OperationOf<M>,
-        writer: &OperationOf<M>,
-        in_parts: bool,
-    ) -> Option<bool> {
-        if self.model.is_pure(&writer.input, writer.output()) {
+    fn told(&self, reader: &Operation, writer: &Operation, in_parts: bool) -> Option<bool> {
+        if self.model.is_pure(writer.input, writer.output()) {
             return Some(false);
         }
-        let (input, output) = (&reader.input, reader.output());
-        self.model.may_see(input, output, &writer.input, writer.output(), in_parts)
+        self.model.may_see(reader.input, reader.output(), writer.input, writer.output(), in_parts)
     }
 
     /// Returns whether `reader` may have observed the effect of `writer`. If the model makes no
     /// promise, returns true. This is for decisions that affect a verdict.
-    pub(super) fn promised(&self, reader: &OperationOf<M>, writer: &OperationOf<M>) -> bool {
+    pub(super) fn promised(&self, reader: &Operation, writer: &Operation) -> bool {
         self.told(reader, writer, self.first_part.is_some()).unwrap_or(true)
     }
 
     /// Like [`promised`](Self::promised), but for decisions that affect only an explanation. If the
     /// model makes no promise, returns whether `writer` alone makes the response of `reader` right
     /// that was wrong without it.
-    pub(super) fn guessed(&self, reader: &OperationOf<M>, writer: &OperationOf<M>) -> bool {
+    pub(super) fn guessed(&self, reader: &Operation, writer: &Operation) -> bool {
         self.guessed_if(reader, writer, self.first_part.is_some())
     }
 
-    fn guessed_if(&self, reader: &OperationOf<M>, writer: &OperationOf<M>, in_parts: bool) -> bool {
+    fn guessed_if(&self, reader: &Operation, writer: &Operation, in_parts: bool) -> bool {
         self.told(reader, writer, in_parts).unwrap_or_else(|| {
-            let (input, output) = (&reader.input, reader.output());
+            let (input, output) = (reader.input, reader.output());
             let initial = self.model.initial();
             output.is_some()
                 && !self.model.answers(&initial, input, output)
                 && self
                     .model
-                    .step(&initial, &writer.input, None)
+                    .step(&initial, writer.input, None)
                     .is_some_and(|state| self.model.answers(&state, input, output))
         })
     }
@@ -117,7 +107,7 @@ impl<'a, M: Model> Visibility<'a, M> {
     /// Returns whether the operation belongs together with those that it may have observed,
     /// whichever came first, as an enqueue and the dequeue of its element do. Such an operation may
     /// have observed one equal to itself.
-    pub(super) fn is_tied(&self, operation: &OperationOf<M>) -> bool {
+    pub(super) fn is_tied(&self, operation: &Operation) -> bool {
         self.guessed(operation, operation)
     }
 
@@ -126,8 +116,8 @@ impl<'a, M: Model> Visibility<'a, M> {
     /// response comes from.
     pub(super) fn sources(
         &self,
-        reader: &OperationOf<M>,
-        operations: &[&OperationOf<M>],
+        reader: &Operation,
+        operations: &[&Operation],
         facts: &Facts,
     ) -> Vec<usize> {
         let (mut sources, mut overwritten) = (Vec::new(), None);
@@ -156,22 +146,22 @@ impl<'a, M: Model> Visibility<'a, M> {
 }
 
 /// Returns whether the model says what this operation may have observed.
-pub(super) fn is_promised<M: Model>(model: &M, reader: &OperationOf<M>) -> bool {
-    model.may_see(&reader.input, reader.output(), &reader.input, reader.output(), true).is_some()
+pub(super) fn is_promised(model: &dyn Erased, reader: &Operation) -> bool {
+    model.may_see(reader.input, reader.output(), reader.input, reader.output(), true).is_some()
 }
 
 /// Returns whether the reader had returned before the writer was invoked.
-pub(super) fn is_over<I, O>(reader: &Operation<I, O>, writer: &Operation<I, O>) -> bool {
+pub(super) fn is_over(reader: &Operation, writer: &Operation) -> bool {
     reader.completed().is_some_and(|returned| returned.time < writer.invoked.time)
 }
 
 /// Returns these few operations with all others that are not pure, and the places of the few among
 /// them.
-pub(super) fn with_writers<'a, M: Model>(
-    model: &M,
-    operations: &[&'a OperationOf<M>],
+pub(super) fn with_writers<'a>(
+    model: &dyn Erased,
+    operations: &[&'a Operation],
     few: &[usize],
-) -> (Vec<&'a OperationOf<M>>, Vec<usize>) {
+) -> (Vec<&'a Operation>, Vec<usize>) {
     let (mut kept, mut places) = (Vec::new(), Vec::with_capacity(few.len()));
     let mut is_few = vec![false; operations.len()];
     for &index in few {
@@ -181,7 +171,7 @@ pub(super) fn with_writers<'a, M: Model>(
         if is_few {
             places.push(kept.len());
         }
-        if is_few || !model.is_pure(&operation.input, operation.output()) {
+        if is_few || !model.is_pure(operation.input, operation.output()) {
             kept.push(operation);
         }
     }
@@ -192,12 +182,12 @@ pub(super) fn with_writers<'a, M: Model>(
 /// effect makes no difference, and each would double the configurations of a search.
 ///
 /// If there is a valid order with such an operation, there is one without it, by the promise of
-/// [`Model::may_see`]. Conversely, an order without it is one in which it never took effect.
+/// [`Model::may_see`](crate::Model::may_see). Conversely, an order without it is one in which it never took effect.
 ///
 /// Returns the indexes of the other operations, ascending.
-pub(super) fn that_matter<M: Model>(
-    model: &M,
-    operations: &[&OperationOf<M>],
+pub(super) fn that_matter(
+    model: &dyn Erased,
+    operations: &[&Operation],
     consistency: Consistency,
 ) -> Vec<usize> {
     let (mut seen, mut unseen): (Vec<_>, Vec<_>) =
@@ -206,7 +196,7 @@ pub(super) fn that_matter<M: Model>(
         return seen;
     }
     let visibility = Visibility::new(model, operations);
-    let certain = model.certain(&candidate::calls::<M>(operations));
+    let certain = model.certain(operations);
     // If real time must be respected, an operation that returned before another was invoked cannot
     // have observed it.
     let is_timed = consistency == Consistency::Linearizable;

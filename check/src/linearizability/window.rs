@@ -1,19 +1,19 @@
 //! Some operations of a history, perhaps with responses that lack the effects of the others.
 
-use crate::history::{Moment, Operation, Outcome};
-use crate::model::{Model, Remainder, Rest};
+use crate::history::{Moment, Outcome};
+use crate::model::Rest;
 
-use super::search::OperationOf;
+use super::erased::{Erased, Operation, Output, Remainder};
 
 /// An operation of a window.
-enum Shown<'a, M: Model> {
-    Whole(&'a OperationOf<M>),
+enum Shown<'a> {
+    Whole(&'a Operation),
     /// An operation with another outcome than in the history, and its description.
-    Part(Box<OperationOf<M>>, String),
+    Part(Box<Operation>, String),
 }
 
-impl<M: Model> Shown<'_, M> {
-    fn operation(&self) -> &OperationOf<M> {
+impl Shown<'_> {
+    fn operation(&self) -> &Operation {
         match self {
             Self::Whole(operation) => operation,
             Self::Part(operation, _) => operation,
@@ -22,15 +22,15 @@ impl<M: Model> Shown<'_, M> {
 }
 
 /// The operations that are kept, out of those of a history.
-pub(super) struct Window<'a, M: Model> {
+pub(super) struct Window<'a> {
     /// The indexes of the kept operations, ascending.
     pub(super) kept: Vec<usize>,
-    shown: Vec<Shown<'a, M>>,
+    shown: Vec<Shown<'a>>,
 }
 
-impl<'a, M: Model> Window<'a, M> {
+impl<'a> Window<'a> {
     /// Creates a window with the original responses.
-    pub(super) fn whole(operations: &[&'a OperationOf<M>], kept: Vec<usize>) -> Self {
+    pub(super) fn whole(operations: &[&'a Operation], kept: Vec<usize>) -> Self {
         let shown = kept.iter().map(|&index| Shown::Whole(operations[index])).collect();
         Self { kept, shown }
     }
@@ -38,9 +38,9 @@ impl<'a, M: Model> Window<'a, M> {
     /// Creates a window with the responses that the operations would have without the others.
     /// Operations for which this is unknown are removed too.
     pub(super) fn part(
-        operations: &[&'a OperationOf<M>],
+        operations: &[&'a Operation],
         mut kept: Vec<usize>,
-        remainder: &Remainder<M::Output>,
+        remainder: &Remainder<'_>,
     ) -> Self {
         let mut is_kept = vec![false; operations.len()];
         for &index in &kept {
@@ -55,7 +55,7 @@ impl<'a, M: Model> Window<'a, M> {
                     Rest::Whole => Shown::Whole(operation),
                     Rest::Part(output, words) => {
                         let outcome = Outcome::Ok(output);
-                        let part = ending::<M>(operation, outcome, operation.returned);
+                        let part = ending(operation, outcome, operation.returned);
                         Shown::Part(Box::new(part), words)
                     }
                     Rest::Nothing => {
@@ -76,7 +76,7 @@ impl<'a, M: Model> Window<'a, M> {
 
     /// Creates a window of what was known when the response at `end` came. An operation that had
     /// not returned may take effect or not.
-    pub(super) fn until(model: &M, operations: &[&'a OperationOf<M>], end: Moment) -> Self {
+    pub(super) fn until(model: &dyn Erased, operations: &[&'a Operation], end: Moment) -> Self {
         let (mut kept, mut shown) = (Vec::new(), Vec::new());
         for (index, &operation) in operations.iter().enumerate() {
             let returned = operation.completed().map(|at| (at.time, at.position));
@@ -86,8 +86,8 @@ impl<'a, M: Model> Window<'a, M> {
             if returned.is_none_or(|returned| returned <= (end.time, end.position)) {
                 kept.push(index);
                 shown.push(Shown::Whole(operation));
-            } else if !model.is_pure(&operation.input, None) {
-                let open = ending::<M>(operation, Outcome::Open, None);
+            } else if !model.is_pure(operation.input, None) {
+                let open = ending(operation, Outcome::Open, None);
                 kept.push(index);
                 shown.push(Shown::Part(Box::new(open), String::new()));
             }
@@ -96,7 +96,7 @@ impl<'a, M: Model> Window<'a, M> {
     }
 
     /// Like [`until`](Self::until), but without the response at `end`.
-    pub(super) fn before(model: &M, operations: &[&'a OperationOf<M>], end: Moment) -> Self {
+    pub(super) fn before(model: &dyn Erased, operations: &[&'a Operation], end: Moment) -> Self {
         Self::until(model, operations, Moment { position: end.position - 1, ..end })
     }
 
@@ -108,13 +108,13 @@ impl<'a, M: Model> Window<'a, M> {
         self.shown.retain(|_| places.binary_search(&place.next().unwrap_or(0)).is_ok());
     }
 
-    pub(super) fn operations(&self) -> Vec<&OperationOf<M>> {
+    pub(super) fn operations(&self) -> Vec<&Operation> {
         self.shown.iter().map(Shown::operation).collect()
     }
 
     /// Returns the description of an operation whose outcome differs from that in the history.
-    pub(super) fn words(&self, operation: &OperationOf<M>) -> Option<&str> {
-        let place = |shown: &Shown<'_, M>| shown.operation().invoked.position;
+    pub(super) fn words(&self, operation: &Operation) -> Option<&str> {
+        let place = |shown: &Shown<'_>| shown.operation().invoked.position;
         let at = self.shown.binary_search_by_key(&operation.invoked.position, place).ok()?;
         match &self.shown[at] {
             Shown::Part(_, words) => Some(words),
@@ -124,11 +124,11 @@ impl<'a, M: Model> Window<'a, M> {
 }
 
 /// Returns the same operation with another outcome.
-pub(super) fn ending<M: Model>(
-    operation: &OperationOf<M>,
-    outcome: Outcome<M::Output>,
+pub(super) fn ending(
+    operation: &Operation,
+    outcome: Outcome<Output>,
     returned: Option<Moment>,
-) -> OperationOf<M> {
-    let &Operation { id, process, ref input, invoked, commit, .. } = operation;
-    Operation { id, process, input: input.clone(), outcome, invoked, returned, commit }
+) -> Operation {
+    let &Operation { id, process, input, invoked, commit, .. } = operation;
+    Operation { id, process, input, outcome, invoked, returned, commit }
 }

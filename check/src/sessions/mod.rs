@@ -132,7 +132,7 @@ pub fn check(history: &MemoryHistory, settings: &Settings, budget: Budget) -> Re
     // Writes alone can violate monotonic writes, if their order is known.
     let has_versions = settings.versions == Versions::Numbered
         || operations.iter().any(|operation| operation.commit.is_some());
-    report.requiring_evidence(history, |access, _| {
+    report.requiring_evidence(history.operations(), |access, _| {
         has_versions || matches!(access, Access::Read { .. })
     })
 }

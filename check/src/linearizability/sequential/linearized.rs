@@ -1,35 +1,37 @@
 //! A linearizable history is sequentially consistent (Herlihy & Wing 1990, section 3.3). Its order is far easier to find:
 //! real time limits the choices, and each key is searched alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::finding::Budget;
-use crate::history::{History, OperationId};
+use crate::history::OperationId;
 use crate::linearizability::consistency::Consistency;
+use crate::linearizability::erased::{Erased, Operation};
 use crate::linearizability::{Judged, PartAnswer, judge, parts};
-use crate::model::Model;
+use crate::pool::PooledMap;
 
 /// Returns one order of all operations, if each key is found to be linearizable.
-pub(super) fn order<M: Model>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
+pub(super) fn order(
+    operations: &[Operation],
+    model: &dyn Erased,
     budget: Budget,
 ) -> Option<Judged> {
     let mut orders = Vec::new();
     let mut steps = 0;
-    for part in parts::by_key(history, model) {
+    for part in parts::by_key(operations, model) {
         let judged = judge(model, &part, Consistency::Linearizable, budget);
         let PartAnswer::Order(order) = judged.answer else { return None };
         orders.push(order);
         steps += judged.steps;
     }
 
-    let mut processes: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
-    for &id in orders.iter().flatten() {
-        let operation = history.operation(id)?;
-        processes.entry(operation.process).or_default().insert(operation.invoked.position, id);
+    let mut placed = BTreeSet::<OperationId>::new();
+    placed.extend(orders.iter().flatten());
+    let mut processes = PooledMap::new();
+    for operation in operations.iter().filter(|operation| placed.contains(&operation.id)) {
+        processes.get_or_insert_with(operation.process, Vec::new).push(operation.id);
     }
-    orders.extend(processes.into_values().map(|process| process.into_values().collect()));
+    orders.extend(std::iter::from_fn(|| processes.pop_first()));
     Some(Judged { answer: PartAnswer::Order(merge(&orders)?), steps })
 }
 
@@ -41,8 +43,8 @@ struct Neighbours {
 
 /// Sorts topologically. The orders of keys and processes can contradict each other only if entries have equal times.
 fn merge(orders: &[Vec<OperationId>]) -> Option<Vec<OperationId>> {
-    let mut graph: BTreeMap<_, _> =
-        orders.iter().flatten().map(|&id| (id, Neighbours::default())).collect();
+    let mut graph = BTreeMap::new();
+    graph.extend(orders.iter().flatten().map(|&id| (id, Neighbours::default())));
     for pair in orders.iter().flat_map(|order| order.windows(2)) {
         graph.entry(pair[0]).or_default().successors.push(pair[1]);
         graph.entry(pair[1]).or_default().unplaced_predecessors += 1;

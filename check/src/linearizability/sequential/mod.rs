@@ -16,6 +16,7 @@ use crate::history::{History, OperationId};
 use crate::model::Model;
 
 use super::consistency::Consistency;
+use super::erased::{Erased, Operation, Typed, numbered};
 use super::{Detail, check_parts, decide_parts, parts, report};
 
 /// Decides whether the history is sequentially consistent with respect to the model.
@@ -42,39 +43,25 @@ pub fn check<M: Model>(
     model: &M,
     budget: Budget,
 ) -> Report {
-    let searched = check_by_search(history, model, budget);
-    if matches!(searched.finding, Finding::Unknown(Unknown::BudgetSpent { .. }))
-        && let Some(mut judged) = linearized::order(history, model, budget)
-    {
-        judged.steps += searched.steps;
-        let parts = parts::whole(history);
-        return report(
-            history,
-            model,
-            &parts,
-            [judged].into_iter(),
-            (Consistency::Sequential, budget),
-            Detail::Explanation,
-        )
-        .report;
-    }
-    searched
+    let (model, operations) =
+        (Typed::new(model, history.operations()), numbered(history.operations()));
+    check_erased(&operations, &model, budget)
 }
 
-fn check_by_search<M: Model>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
-    budget: Budget,
-) -> Report {
-    let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
-    if is_by_key {
-        whole::judge(history, model, |history, whole| {
-            check_parts(history, whole, &parts::whole(history), Consistency::Sequential, budget)
-        })
-        .requiring_evidence(history, |input, output| model.observes(input, output))
-    } else {
-        check_parts(history, model, &parts::whole(history), Consistency::Sequential, budget)
+pub(super) fn check_erased(operations: &[Operation], model: &dyn Erased, budget: Budget) -> Report {
+    let (parts, rule) = (parts::whole(operations), (Consistency::Sequential, budget));
+    let searched = whole::with_model(operations, model, |whole| {
+        check_parts(operations, whole, &parts, rule, Detail::Explanation).report
+    })
+    .requiring_evidence(operations, |input, output| model.observes(*input, output));
+    if matches!(searched.finding, Finding::Unknown(Unknown::BudgetSpent { .. }))
+        && let Some(mut judged) = linearized::order(operations, model, budget)
+    {
+        judged.steps += searched.steps;
+        let mut judged = std::iter::once(judged);
+        return report(operations, model, &parts, &mut judged, rule, Detail::Explanation).report;
     }
+    searched
 }
 
 /// Returns whether the history is sequentially consistent, without a witness or an explanation.
@@ -87,24 +74,21 @@ pub fn decide<M: Model>(
     if history.is_empty() {
         return None;
     }
-    decide_by_search(history, model, budget)
-        .or_else(|| linearized::order(history, model, budget).map(|_| true))
+    let (model, operations) =
+        (Typed::new(model, history.operations()), numbered(history.operations()));
+    decide_by_search(&operations, &model, budget)
+        .or_else(|| linearized::order(&operations, &model, budget).map(|_| true))
 }
 
 /// Like [`decide`], but does not try whether the history is linearizable.
-pub(super) fn decide_by_search<M: Model>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
+pub(super) fn decide_by_search(
+    operations: &[Operation],
+    model: &dyn Erased,
     budget: Budget,
 ) -> Option<bool> {
-    let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
-    if is_by_key {
-        whole::judge(history, model, |history, whole| {
-            decide_parts(whole, &parts::whole(history), Consistency::Sequential, budget)
-        })
-    } else {
-        decide_parts(model, &parts::whole(history), Consistency::Sequential, budget)
-    }
+    whole::with_model(operations, model, |whole| {
+        decide_parts(whole, &parts::whole(operations), Consistency::Sequential, budget)
+    })
 }
 
 /// Replays the order of a report that holds, independently of the search that found it. Checks that

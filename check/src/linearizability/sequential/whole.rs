@@ -1,196 +1,100 @@
-//! All keys of a model as one object.
-//!
-//! Its type does not depend on the model, so the search and the explanations are compiled only once for it. A search
-//! refers to the operations of the history by their indexes and to the states of keys by numbers.
+//! All keys of a model as one object. Its state refers to the states of the keys by numbers.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
 
-use crate::history::{History, Operation};
+use crate::linearizability::erased::{Erased, INITIAL, Operation, Output, StateTable, Typed};
 use crate::model::Model;
-use crate::table::{States, footprint};
 
-/// The index of an operation, and whether its output is included in addition to its input.
-type Asked = (u32, bool);
-
-/// A type-erased model, applied to the operations of a history.
-trait Object {
-    fn step(&self, state: u32, asked: Asked) -> Option<u32>;
-    fn answers(&self, state: u32, asked: Asked) -> bool;
-    fn take_stored(&self) -> usize;
-    fn is_pure(&self, asked: Asked) -> bool;
-    fn may_see(&self, reader: Asked, writer: Asked, in_parts: bool) -> Option<bool>;
-    fn builds_on_state(&self, operation: u32) -> bool;
-    fn describe(&self, asked: Asked) -> String;
-    fn describe_state(&self, state: u32) -> String;
-    fn has_same_input(&self, one: u32, other: u32) -> bool;
-    fn has_same_output(&self, one: u32, other: u32) -> bool;
+/// Calls `judge` with a model of all keys. If some operation has no key, that is `model` itself.
+pub(super) fn with_model<T>(
+    operations: &[Operation],
+    model: &dyn Erased,
+    judge: impl FnOnce(&dyn Erased) -> T,
+) -> T {
+    let keys: Option<Vec<_>> = operations.iter().map(|it| model.key(it.input)).collect();
+    let Some(key_of) = keys else { return judge(model) };
+    let mut keys: Vec<&str> = key_of.iter().map(|key| &**key).collect();
+    keys.sort_unstable();
+    keys.dedup();
+    let mut values = Vec::with_capacity(operations.len());
+    for (operation, key) in operations.iter().zip(&key_of) {
+        let key = keys.binary_search(&&**key).expect("every key is listed") as u32;
+        values.push((Request { model, operation, key }, Response { model, operation }));
+    }
+    let recorded = values.iter().map(|(request, response)| {
+        (request, Some(response).filter(|_| request.operation.output().is_some()))
+    });
+    let whole =
+        Whole { model, keys, states: RefCell::new(model.state_table()), stored: Cell::new(0) };
+    judge(&Typed::of(&whole, recorded.collect()))
 }
 
-/// A model of one key, with a history.
-struct Typed<'a, M: Model> {
-    model: &'a M,
-    operations: &'a [Operation<M::Input, M::Output>],
-    /// The states of single keys. The first one is the initial state.
-    states: RefCell<States<M::State>>,
+/// A model of all keys of a history.
+struct Whole<'a> {
+    /// The model of one key.
+    model: &'a dyn Erased,
+    /// All keys, sorted. A state refers to them by their indexes.
+    keys: Vec<&'a str>,
+    /// The states of single keys.
+    states: RefCell<Box<dyn StateTable<'a> + 'a>>,
     /// The words of memory that the last step stored, until a search is charged for them.
     stored: Cell<usize>,
 }
 
-impl<M: Model> Typed<'_, M> {
-    fn asked(&self, (index, has_output): Asked) -> (&M::Input, Option<&M::Output>) {
-        let operation = &self.operations[index as usize];
-        (&operation.input, operation.output().filter(|_| has_output))
-    }
-}
-
-impl<M: Model> Object for Typed<'_, M> {
-    fn step(&self, state: u32, asked: Asked) -> Option<u32> {
-        let (input, output) = self.asked(asked);
-        let after = self.model.step(self.states.borrow().get(state), input, output)?;
-        let (mut states, weight) = (self.states.borrow_mut(), self.model.weight(&after));
-        let known = states.len();
-        let number = states.number(after);
-        let is_new = states.len() > known;
-        self.stored.set(if is_new { footprint(states.get(number), weight) as usize } else { 0 });
-        Some(number)
-    }
-    fn take_stored(&self) -> usize {
-        self.stored.take()
-    }
-    fn answers(&self, state: u32, asked: Asked) -> bool {
-        let (input, output) = self.asked(asked);
-        self.model.answers(self.states.borrow().get(state), input, output)
-    }
-    fn is_pure(&self, asked: Asked) -> bool {
-        let (input, output) = self.asked(asked);
-        self.model.is_pure(input, output)
-    }
-    fn may_see(&self, reader: Asked, writer: Asked, in_parts: bool) -> Option<bool> {
-        let ((input, output), (writer, written)) = (self.asked(reader), self.asked(writer));
-        self.model.may_see(input, output, writer, written, in_parts)
-    }
-    fn builds_on_state(&self, operation: u32) -> bool {
-        self.model.builds_on_state(self.asked((operation, false)).0)
-    }
-    fn describe(&self, asked: Asked) -> String {
-        let (input, output) = self.asked(asked);
-        let text = self.model.describe(input, output);
-        match self.model.key(input) {
-            // A description that contains the key is clear enough.
-            Some(key) if !text.contains(&*key) => format!("{key}: {text}"),
-            Some(_) | None => text,
-        }
-    }
-    fn describe_state(&self, state: u32) -> String {
-        self.model.describe_state(self.states.borrow().get(state))
-    }
-    fn has_same_input(&self, one: u32, other: u32) -> bool {
-        self.asked((one, false)).0 == self.asked((other, false)).0
-    }
-    fn has_same_output(&self, one: u32, other: u32) -> bool {
-        self.asked((one, true)).1 == self.asked((other, true)).1
-    }
-}
-
-/// A model of all keys of a history.
-pub(super) struct Whole<'a> {
-    object: &'a dyn Object,
-    /// All keys, sorted. A state refers to them by their indexes.
-    keys: Vec<String>,
-    /// For each operation, the index of its key.
-    key_of: Vec<u32>,
-}
-
-/// Calls `judge` with the model of all keys and its history. Every operation must have a key.
-pub(super) fn judge<M: Model, T>(
-    history: &History<M::Input, M::Output>,
-    model: &M,
-    judge: impl FnOnce(&WholeHistory<'_>, &Whole<'_>) -> T,
-) -> T {
-    let operations = history.operations();
-    let mut states = States::new();
-    states.number(model.initial());
-    let object = Typed { model, operations, states: RefCell::new(states), stored: Cell::new(0) };
-    let mut keys: Vec<_> = operations.iter().filter_map(|o| model.key(&o.input)).collect();
-    keys.sort_unstable();
-    keys.dedup();
-    let place = |o: &Operation<M::Input, _>| keys.binary_search(&model.key(&o.input)?).ok();
-    let key_of = operations.iter().map(|o| place(o).expect("every key is listed") as u32);
-    let whole = Whole {
-        object: &object,
-        key_of: key_of.collect(),
-        keys: keys.iter().map(ToString::to_string).collect(),
-    };
-    let history = history.numbered(
-        |index| Input { object: &object, index },
-        |index| Output { object: &object, index },
-    );
-    judge(&history, &whole)
-}
-
-/// A history whose inputs and outputs are indexes.
-pub(super) type WholeHistory<'a> = History<Input<'a>, Output<'a>>;
-
 /// The input of an operation.
 #[derive(Clone, Copy)]
-pub(super) struct Input<'a> {
-    object: &'a dyn Object,
-    index: u32,
+struct Request<'a> {
+    model: &'a dyn Erased,
+    operation: &'a Operation,
+    /// The index of its key.
+    key: u32,
 }
 
 /// The output of an operation.
-pub(super) struct Output<'a> {
-    object: &'a dyn Object,
-    index: u32,
+struct Response<'a> {
+    model: &'a dyn Erased,
+    operation: &'a Operation,
 }
 
-impl PartialEq for Input<'_> {
+impl PartialEq for Request<'_> {
     fn eq(&self, other: &Self) -> bool {
-        self.object.has_same_input(self.index, other.index)
+        self.model.is_same_input(self.operation.input, other.operation.input)
     }
 }
 
-impl PartialEq for Output<'_> {
+impl PartialEq for Response<'_> {
     fn eq(&self, other: &Self) -> bool {
-        self.object.has_same_output(self.index, other.index)
+        self.model.is_same_output(self.operation.output(), other.operation.output())
     }
 }
 
-impl fmt::Debug for Input<'_> {
+impl fmt::Debug for Request<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.object.describe((self.index, false)))
+        self.operation.id.fmt(f)
     }
 }
 
-impl fmt::Debug for Output<'_> {
+impl fmt::Debug for Response<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.object.describe((self.index, true)))
+        self.operation.id.fmt(f)
     }
 }
 
-/// An output always comes with the input of its own operation.
-const fn asked(input: &Input<'_>, output: Option<&Output<'_>>) -> Asked {
-    (input.index, output.is_some())
+fn output<'a>(response: Option<&Response<'a>>) -> Option<&'a Output> {
+    response?.operation.output()
 }
 
-impl Whole<'_> {
-    /// Returns the index of this operation's key, and the place of the key in the state, or where
-    /// it would be inserted.
-    fn place(&self, states: &[(u32, u32)], input: &Input<'_>) -> (u32, Result<usize, usize>) {
-        let key = self.key_of[input.index as usize];
-        (key, states.binary_search_by_key(&key, |(other, _)| *other))
-    }
+/// Returns the place of the request's key in the state, or where it would be inserted.
+fn place(states: &[(u32, u32)], request: &Request<'_>) -> Result<usize, usize> {
+    states.binary_search_by_key(&request.key, |(key, _)| *key)
 }
-
-/// The number of the initial state of a key.
-const INITIAL: u32 = 0;
 
 impl<'a> Model for Whole<'a> {
     /// The states of the keys, in the order of the keys. A key that is missing has its initial state.
     type State = Vec<(u32, u32)>;
-    type Input = Input<'a>;
-    type Output = Output<'a>;
+    type Input = Request<'a>;
+    type Output = Response<'a>;
 
     fn initial(&self) -> Self::State {
         Vec::new()
@@ -199,18 +103,20 @@ impl<'a> Model for Whole<'a> {
     fn step(
         &self,
         states: &Self::State,
-        input: &Input<'a>,
-        output: Option<&Output<'a>>,
+        request: &Request<'a>,
+        response: Option<&Response<'a>>,
     ) -> Option<Self::State> {
-        let (key, place) = self.place(states, input);
+        let place = place(states, request);
         let before = place.map_or(INITIAL, |at| states[at].1);
-        let after = self.object.step(before, asked(input, output))?;
-        let mut states = states.clone();
+        let stepped =
+            self.states.borrow_mut().step(before, request.operation.input, output(response))?;
+        self.stored.set(stepped.held as usize);
+        let (after, mut states) = (stepped.state, states.clone());
         match place {
             Ok(at) if after == INITIAL => _ = states.remove(at),
             Ok(at) => states[at].1 = after,
             Err(_) if after == INITIAL => {}
-            Err(at) => states.insert(at, (key, after)),
+            Err(at) => states.insert(at, (request.key, after)),
         }
         Some(states)
     }
@@ -218,47 +124,52 @@ impl<'a> Model for Whole<'a> {
     fn answers(
         &self,
         states: &Self::State,
-        input: &Input<'a>,
-        output: Option<&Output<'a>>,
+        request: &Request<'a>,
+        response: Option<&Response<'a>>,
     ) -> bool {
-        let before = self.place(states, input).1.map_or(INITIAL, |at| states[at].1);
-        self.object.answers(before, asked(input, output))
+        let before = place(states, request).map_or(INITIAL, |at| states[at].1);
+        self.states.borrow().answers(before, request.operation.input, output(response))
     }
 
     /// The state of a key is stored once, so it counts for the first state that contains it.
     fn weight(&self, states: &Self::State) -> usize {
-        states.len() + self.object.take_stored()
+        states.len() + self.stored.take()
     }
 
-    fn is_pure(&self, input: &Input<'a>, output: Option<&Output<'a>>) -> bool {
-        self.object.is_pure(asked(input, output))
+    fn is_pure(&self, request: &Request<'a>, response: Option<&Response<'a>>) -> bool {
+        self.model.is_pure(request.operation.input, output(response))
     }
 
     fn may_see(
         &self,
-        input: &Input<'a>,
-        output: Option<&Output<'a>>,
-        writer: &Input<'a>,
-        written: Option<&Output<'a>>,
+        reader: &Request<'a>,
+        response: Option<&Response<'a>>,
+        writer: &Request<'a>,
+        written: Option<&Response<'a>>,
         in_parts: bool,
     ) -> Option<bool> {
-        if self.key_of[input.index as usize] != self.key_of[writer.index as usize] {
+        if reader.key != writer.key {
             return Some(false);
         }
-        self.object.may_see(asked(input, output), asked(writer, written), in_parts)
+        let (reader, writer) = (reader.operation.input, writer.operation.input);
+        self.model.may_see(reader, output(response), writer, output(written), in_parts)
     }
 
-    fn builds_on_state(&self, input: &Input<'a>) -> bool {
-        self.object.builds_on_state(input.index)
+    fn builds_on_state(&self, request: &Request<'a>) -> bool {
+        self.model.builds_on_state(request.operation.input)
     }
 
-    fn describe(&self, input: &Input<'a>, output: Option<&Output<'a>>) -> String {
-        self.object.describe(asked(input, output))
+    fn describe(&self, request: &Request<'a>, response: Option<&Response<'a>>) -> String {
+        let text = self.model.describe(request.operation.input, output(response));
+        let key = self.keys[request.key as usize];
+        // A description that contains the key is clear enough.
+        if text.contains(key) { text } else { format!("{key}: {text}") }
     }
 
     fn describe_state(&self, states: &Self::State) -> String {
-        let one = |(key, state): &(u32, u32)| {
-            format!("{} = {}", self.keys[*key as usize], self.object.describe_state(*state))
+        let one = |&(key, state): &(u32, u32)| {
+            let state = self.states.borrow().get(state);
+            format!("{} = {}", self.keys[key as usize], self.model.describe_state(&state))
         };
         let all: Vec<String> = states.iter().map(one).collect();
         if all.is_empty() { "nothing".to_owned() } else { all.join(", ") }

@@ -1,11 +1,11 @@
 //! Checks one object: with a follower of its model as long as that can judge the history, and with
 //! a search otherwise.
 
-use std::collections::BTreeMap;
 use std::mem;
 
 use crate::history::OperationId;
 use crate::model::{End, Flaw, Follower, Model};
+use crate::pool::PooledMap;
 
 use super::object::{Failure, Object};
 use super::{CallOf, Mark};
@@ -153,11 +153,11 @@ fn searched<M: Model>(
 ) -> Result<Object<M>, Failure> {
     let mut object = Object::new(model);
     // Calls are numbered in the order of their invocations.
-    let (mut calls, mut open) = (calls.into_iter(), BTreeMap::new());
+    let (mut calls, mut open) = (calls.into_iter(), PooledMap::new());
     for (number, mark) in marks {
         if matches!(mark, Mark::Invoke) {
             let (operation, input, output) = calls.next().expect("one for each invocation");
-            open.insert(number, (operation, output));
+            open.insert(*number, (operation, output));
             object.invoke(model, operation, input);
             continue;
         }

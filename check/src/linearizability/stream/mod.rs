@@ -28,6 +28,7 @@ use std::mem;
 use crate::history::{Entry, EntryKind, HistoryError, OperationId, ProcessId};
 use crate::model::Model;
 use crate::online::Refusal;
+use crate::pool::PooledMap;
 
 use judge::Judge;
 use object::Failure;
@@ -51,7 +52,7 @@ use object::Failure;
 /// ```
 pub struct Stream<M: Model> {
     model: M,
-    objects: BTreeMap<Option<String>, Judge<M>>,
+    objects: PooledMap<Option<String>, Judge<M>>,
     /// Whether some operation had no key. All operations are then on one object.
     is_joined: bool,
     /// The entries of all objects in their order, recorded until `is_joined` is true.
@@ -91,7 +92,7 @@ impl<M: Model> Stream<M> {
     pub fn new(model: M) -> Self {
         Self {
             model,
-            objects: BTreeMap::new(),
+            objects: PooledMap::new(),
             is_joined: false,
             marks: Vec::new(),
             open: BTreeMap::new(),
@@ -121,7 +122,7 @@ impl<M: Model> Stream<M> {
                 }
                 self.open.insert(process, (operation, key.clone()));
                 let model = &self.model;
-                let object = self.objects.entry(key.clone()).or_insert_with(|| Judge::new(model));
+                let object = self.objects.get_or_insert_with(key.clone(), || Judge::new(model));
                 let invoked = object.invoke(model, operation, input);
                 (key, joined.and(invoked))
             }
@@ -150,18 +151,20 @@ impl<M: Model> Stream<M> {
     /// Moves all operations so far to one object, since an operation touches more than one key.
     fn join(&mut self) -> Result<(), Failure> {
         self.is_joined = true;
-        let (mut inputs, mut outputs) = (BTreeMap::new(), BTreeMap::new());
-        for object in mem::take(&mut self.objects).into_values() {
+        let (mut inputs, mut outputs) = (PooledMap::new(), PooledMap::new());
+        while let Some(object) = self.objects.pop_first() {
             for (operation, input, output) in object.into_calls() {
                 inputs.insert(operation, input);
-                outputs.extend(output.map(|output| (operation, output)));
+                if let Some(output) = output {
+                    outputs.insert(operation, output);
+                }
             }
         }
         for (_, key) in self.open.values_mut() {
             *key = None;
         }
         let model = &self.model;
-        let joined = self.objects.entry(None).or_insert_with(|| Judge::new(model));
+        let joined = self.objects.get_or_insert_with(None, || Judge::new(model));
         for (operation, mark) in mem::take(&mut self.marks) {
             match mark {
                 Mark::Invoke => {
