@@ -1,12 +1,13 @@
 //! Draws a window of operations as text.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::history::{Clock, Moment, OperationId, Outcome, ProcessId};
 use crate::interval::{Band, WindowOperation};
+use crate::sorting;
 use crate::text::{clip, event_time, quotient};
 
 /// The widest line drawn.
@@ -35,22 +36,22 @@ pub(crate) fn named_lanes(
     bands: &[Band],
     name: &dyn Fn(ProcessId) -> String,
 ) -> String {
-    let processes: BTreeSet<_> = window.iter().map(|operation| operation.process).collect();
+    let processes = sorting::distinct(window.iter().map(|operation| operation.process));
     let names = processes.iter().map(|process| name(*process).len());
     let kinds = bands.iter().map(|band| band.kind.name().len() + 1);
     let margin = names.chain(kinds).max().unwrap_or(0) + 2;
     let columns = Columns::new(window, WIDTH - margin);
-    let mut rows: BTreeMap<_, Vec<u8>> =
-        processes.iter().map(|&process| (process, vec![b' '; columns.width])).collect();
+    let mut rows = vec![vec![b' '; columns.width]; processes.len()];
     for (index, operation) in window.iter().enumerate() {
-        let row = rows.get_mut(&operation.process).expect("a row for each process");
-        bar(row, &columns, operation, index + 1, Some(operation.id) == stuck);
+        let row = processes.binary_search(&operation.process).expect("a row for each process");
+        bar(&mut rows[row], &columns, operation, index + 1, Some(operation.id) == stuck);
     }
     let mut text = format!("{:margin$}{}", "", columns.axis());
     text.truncate(text.trim_end().len());
     text.push('\n');
-    let rows = rows
+    let rows = processes
         .into_iter()
+        .zip(rows)
         .map(|(process, row)| (name(process), String::from_utf8(row).expect("bars are ASCII")));
     let bands = bands.iter().map(|band| (band.kind.name().to_owned(), band_row(band, &columns)));
     for (name, row) in rows.chain(bands) {

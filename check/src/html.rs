@@ -1,6 +1,6 @@
 //! Draws a picture as a self-contained HTML page that fetches nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use unicode_width::UnicodeWidthStr as _;
@@ -9,6 +9,7 @@ use crate::diagram;
 use crate::history::{OperationId, Outcome};
 use crate::interval::WindowOperation;
 use crate::picture::Picture;
+use crate::sorting;
 use crate::xml::{escape, svg_line, svg_text};
 
 /// Sizes in pixels: the names of the lanes, a lane, a bar in a lane, the axis, and a band.
@@ -130,8 +131,8 @@ fn numbers(picture: &Picture) -> BTreeMap<OperationId, (usize, &WindowOperation)
 }
 
 fn table(picture: &Picture) -> String {
-    let place: BTreeMap<OperationId, usize> =
-        (1..).zip(&picture.order).map(|(place, &id)| (id, place)).collect();
+    let mut place = BTreeMap::<OperationId, usize>::new();
+    place.extend((1..).zip(&picture.order).map(|(place, &id)| (id, place)));
     let has_states = !picture.states.is_empty();
     let mut text =
         "<table>\n<tr><th>#</th><th>process</th><th>operation</th><th>when</th>".to_owned();
@@ -169,7 +170,8 @@ struct Drawing<'a> {
     picture: &'a Picture,
     times: Vec<u64>,
     step: u64,
-    lanes: BTreeMap<crate::history::ProcessId, u64>,
+    /// The process of each lane, ascending.
+    lanes: Vec<crate::history::ProcessId>,
     width: u64,
     height: u64,
 }
@@ -179,12 +181,10 @@ impl<'a> Drawing<'a> {
         let moments = picture.operations.iter().flat_map(|o| {
             [Some(o.invoked.time), o.returned.map(|returned| returned.time)].into_iter().flatten()
         });
-        let times: BTreeSet<u64> = moments.collect();
-        let times: Vec<u64> = times.into_iter().collect();
+        let times = sorting::distinct(moments);
         let count = times.len().max(1) as u64;
         let step = (1_600 / count).clamp(28, 116);
-        let processes: BTreeSet<_> = picture.operations.iter().map(|o| o.process).collect();
-        let lanes: BTreeMap<_, u64> = processes.into_iter().zip(0..).collect();
+        let lanes = sorting::distinct(picture.operations.iter().map(|o| o.process));
         let width = MARGIN + count * step + 40;
         let height = AXIS + lanes.len() as u64 * LANE + picture.bands.len() as u64 * BAND + 8;
         Self { picture, times, step, lanes, width, height }
@@ -198,7 +198,8 @@ impl<'a> Drawing<'a> {
     }
 
     fn y(&self, operation: &WindowOperation) -> u64 {
-        AXIS + self.lanes[&operation.process] * LANE + (LANE - BAR) / 2
+        let lane = self.lanes.binary_search(&operation.process).expect("each process has a lane");
+        AXIS + lane as u64 * LANE + (LANE - BAR) / 2
     }
 
     fn svg(&self) -> String {
@@ -218,7 +219,7 @@ impl<'a> Drawing<'a> {
                 parts.push(svg_text("soft", (x, 17), &label));
             }
         }
-        for (process, lane) in &self.lanes {
+        for (process, lane) in self.lanes.iter().zip(0_u64..) {
             let y = AXIS + lane * LANE + LANE / 2 + 4;
             parts.push(format!("\n{}", svg_text("", (8, y), &process.to_string())));
         }

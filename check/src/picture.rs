@@ -72,6 +72,8 @@ impl Picture {
         let attempt = stuck.into_iter().flat_map(|stuck| {
             stuck.prefix.iter().copied().chain([stuck.operation]).zip(stuck.around.iter().cloned())
         });
+        let mut states = BTreeMap::new();
+        states.extend(attempt);
         Self {
             title: format!("{}: {}", explanation.rule, explanation.pattern),
             sentence: explanation.summary(),
@@ -79,7 +81,7 @@ impl Picture {
             marked: explanation.marked(),
             edges: explanation.edges.clone(),
             order: stuck.map(|stuck| stuck.prefix.clone()).unwrap_or_default(),
-            states: attempt.collect(),
+            states,
             ..Self::default()
         }
     }

@@ -5,6 +5,7 @@ use crate::finding::{Explanation, Finding, Report, Unknown, Witness};
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::picture::Picture;
+use crate::sorting;
 
 /// Removes operations one by one, from the last, as long as the rest `breaks` the rule in the
 /// same way. `depends(a, b)` says that without `b`, `a` would violate the rule in a different
@@ -54,7 +55,7 @@ impl<I, O> Contradiction<'_, I, O> {
         operations: usize,
         describe: impl Fn(&I, Option<&O>) -> String,
     ) -> Box<Explanation> {
-        self.window.sort_by_key(|operation| operation.invoked.position);
+        sorting::sort_by_key(&mut self.window, |operation| operation.invoked.position);
         self.window.dedup_by_key(|operation| operation.id);
         let show = |o: &Operation<I, O>| shown(o, describe(&o.input, o.output()));
         Box::new(Explanation {

@@ -1,4 +1,5 @@
-//! Stable sorts for code that is generic over a model. The standard sort is large, and would be compiled for each model.
+//! Stable sorts for cold code. The standard sort is large, and is compiled again for each call, as
+//! it is for each `collect` into a B-tree. These sorts share one copy of it, and are slower.
 
 use std::cmp::Ordering;
 
@@ -15,19 +16,27 @@ pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |one, other| key(one).cmp(&key(other)));
 }
 
-/// Returns, for each position in order, the position to swap it with. `compare` takes the original positions of two
-/// items.
+/// Returns the different items, ascending.
+pub(crate) fn distinct<T: Ord>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut items: Vec<T> = items.collect();
+    sort_by(&mut items, T::cmp);
+    items.dedup();
+    items
+}
+
+/// Returns for each position, in order, the position to swap it with. `compare` takes the original
+/// positions of two items.
 #[inline(never)]
 fn swaps(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let mut sorted: Vec<usize> = (0..count).collect();
-    let (mut item_at, mut place_of) = (sorted.clone(), sorted.clone());
-    sorted.sort_by(|one, other| compare(*one, *other));
-    let swap = |(place, item): (usize, usize)| {
-        let (from, displaced) = (place_of[item], item_at[place]);
-        (item_at[from], place_of[displaced]) = (displaced, from);
-        from
-    };
-    sorted.into_iter().enumerate().map(swap).collect()
+    let mut sources: Vec<usize> = (0..count).collect();
+    sources.sort_by(|one, other| compare(*one, *other));
+    for place in 0..count {
+        // An earlier swap has moved an item that was before this place.
+        while sources[place] < place {
+            sources[place] = sources[sources[place]];
+        }
+    }
+    sources
 }
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records};
 use crate::shown::{Contradiction, drawn, precedes, report};
+use crate::sorting;
 use crate::vocabulary::{Answer, Vocabulary, read_history};
 
 /// An operation of the counter.
@@ -175,7 +176,7 @@ fn out_of_bounds<'a>(
     let (mut window, mut pushes): (Vec<&Op>, Vec<&Op>) =
         possible.partition(|o| (amount(o) < 0) == is_low);
     pushes.retain(|o| precedes(o, read));
-    pushes.sort_by_key(|o| (std::cmp::Reverse(amount(o).abs()), o.invoked.position));
+    sorting::sort_by_key(&mut pushes, |o| (std::cmp::Reverse(amount(o).abs()), o.invoked.position));
     let mut bound = i128::from(initial) + window.iter().map(|o| amount(o)).sum::<i128>();
     for add in pushes {
         let is_enough = if is_low { bound > i128::from(seen) } else { bound < i128::from(seen) };

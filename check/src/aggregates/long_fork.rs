@@ -28,6 +28,7 @@ use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
 use crate::shown::{Contradiction, drawn, report};
+use crate::sorting;
 use crate::vocabulary::{Answer, Vocabulary, read_history};
 
 /// An operation of the workload.
@@ -133,7 +134,7 @@ pub fn check(history: &History<Input, Output>, group: Option<usize>) -> Report {
         (!is_compared).then_some("no two reads took the same keys, so nothing can be compared");
     let violation = groups.into_values().find_map(|mut reads| {
         // The sort is stable: of reads with equal counts, the one that was invoked first comes first.
-        reads.sort_by_key(|(seen, _)| *seen);
+        sorting::sort_by_key(&mut reads, |(seen, _)| *seen);
         reads.windows(2).find_map(|pair| fork(pair[0].1, pair[1].1))
     });
     let violation = violation.map(|found| found.explain(history.len(), describe));

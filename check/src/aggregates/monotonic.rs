@@ -23,6 +23,7 @@ use crate::history::{History, Operation, ProcessId};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
 use crate::shown::{Contradiction, drawn, report};
+use crate::sorting;
 use crate::vocabulary::{Answer, Vocabulary, read_history};
 
 /// An operation on a number.
@@ -138,7 +139,9 @@ fn judged<'a>(
 fn after_return(history: &History<Input, Output>) -> Option<Contradiction<'_, Input, Output>> {
     let mut returned: Vec<&Op> =
         history.operations().iter().filter(|o| o.completed().is_some()).collect();
-    returned.sort_by_key(|o| o.completed().map(|moment| (moment.time, moment.position)));
+    sorting::sort_by_key(&mut returned, |o| {
+        o.completed().map(|moment| (moment.time, moment.position))
+    });
     let mut returned = returned.into_iter().peekable();
     let (mut highest, mut by_session) = (Highest::new(), Highest::new());
     for operation in history.operations() {

@@ -4,6 +4,7 @@ use crate::finding::{Budget, Edge, Explanation};
 use crate::memory::{Memory, MemoryOperation, reads_from, show};
 use crate::record::Value;
 use crate::shown::minimal;
+use crate::sorting;
 
 use super::patterns::{Because, Found, Pattern, Search, Step};
 use super::{Answer, Level, look_for};
@@ -41,7 +42,7 @@ pub(super) fn explain(
         find(&window, level, initial, budget, told).expect("what is left breaks the rule");
     if let Some((_, Some(failed))) = memory.thin_air().filter(|_| pattern == Pattern::ThinAirRead) {
         window.push(memory.operations[failed as usize]);
-        window.sort_by_key(|operation| operation.invoked.position);
+        sorting::sort_by_key(&mut window, |operation| operation.invoked.position);
     }
     Explanation {
         rule: level.rule(),

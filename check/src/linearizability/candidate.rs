@@ -1,6 +1,6 @@
 //! The data that a search precomputes for each operation.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::consistency::Consistency;
 use super::erased::{Erased, Input, Operation};
@@ -134,8 +134,10 @@ fn find_twins(
     completed: &mut [Candidate],
     order: &[u32],
 ) {
-    let predecessors = completed.iter().map(|one| one.predecessor);
-    let is_followed: BTreeSet<u32> = predecessors.filter(|one| *one != NONE).collect();
+    let mut is_followed = vec![false; completed.len()];
+    for one in completed.iter().filter(|one| one.predecessor != NONE) {
+        is_followed[one.predecessor as usize] = true;
+    }
     let returns: Vec<u32> =
         order.iter().filter(|entry| *entry % 2 == 1).map(|entry| entry / 2).collect();
     for (place, &number) in returns.iter().enumerate() {
@@ -151,7 +153,7 @@ fn find_twins(
         // A pure operation needs no twin: it is linearized permanently as soon as its response is
         // right.
         if !is_pure
-            && !is_followed.contains(&number)
+            && !is_followed[number as usize]
             && let Some(&twin) = beside.find(is_twin)
         {
             completed[number as usize].twin = twin;

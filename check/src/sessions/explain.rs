@@ -3,6 +3,7 @@
 use crate::finding::{Edge, Explanation};
 use crate::memory::{Memory, MemoryOperation, reads_from, show};
 use crate::shown::minimal;
+use crate::sorting;
 
 use super::constraints::{Must, contradiction};
 use super::guarantees::{Guarantee, Guarantees};
@@ -68,7 +69,7 @@ pub(super) fn thin_air(
         None => "which nobody wrote".to_owned(),
     };
     let mut window: Vec<&MemoryOperation> = failed.into_iter().chain([read]).collect();
-    window.sort_by_key(|operation| operation.invoked.position);
+    sorting::sort_by_key(&mut window, |operation| operation.invoked.position);
     Explanation {
         rule: "session guarantees",
         key: Some(read.input.key().to_owned()),

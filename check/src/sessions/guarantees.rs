@@ -1,5 +1,7 @@
 //! The session guarantees, and sets of them.
 
+use crate::sorting;
+
 /// A session guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Guarantee {
@@ -103,7 +105,7 @@ impl Guarantees {
     /// Returns all sets except the empty one, the smallest first.
     pub(super) fn subsets() -> impl Iterator<Item = Self> {
         let mut sets: Vec<Self> = (1..16).map(Self).collect();
-        sets.sort_by_key(|set| set.0.count_ones());
+        sorting::sort_by_key(&mut sets, |set| set.0.count_ones());
         sets.into_iter()
     }
 }

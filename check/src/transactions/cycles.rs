@@ -1,6 +1,8 @@
 //! Cycles of dependencies, named by their edges (Adya, *Weak Consistency: A Generalized Theory and
 //! Optimistic Implementations for Distributed Transactions*, 1999). The names are those that Elle uses.
 
+use crate::sorting;
+
 use super::dependencies::{DEPENDS, Dependencies, Events, order_mask};
 use super::graph::{Arc, Components, Graph, Kind, Node};
 use super::history::Txn;
@@ -111,7 +113,7 @@ impl Finder<'_> {
         let size = |of: u32| sizes[of as usize];
         let all = (0..self.dependencies.txns).map(component);
         let mut starts: Vec<(Txn, u32)> = all.filter(|&(_, of)| size(of) > 1).collect();
-        starts.sort_by_key(|&(txn, of)| (size(of), of, txn));
+        sorting::sort_by_key(&mut starts, |&(txn, of)| (size(of), of, txn));
         starts
     }
 

@@ -1,6 +1,7 @@
 //! Explains why a history violates a level: a few transactions that already violate it, and a proof of each edge.
 
 use crate::finding::{Edge, Explanation};
+use crate::sorting;
 
 use super::cycles::{Cycle, Step};
 use super::facts::{Direct, Facts};
@@ -54,7 +55,7 @@ pub(crate) fn explain(
         }
     };
     let mut window: Vec<_> = kept.iter().map(|&txn| history.window(txn)).collect();
-    window.sort_by_key(|operation| (operation.invoked.position, operation.id));
+    sorting::sort_by_key(&mut window, |operation| (operation.invoked.position, operation.id));
     let conflict = match &anomaly {
         Anomaly::Direct(direct) => direct.other.and_then(|other| {
             let seer = direct.txns.iter().copied().find(|&txn| txn != other)?;

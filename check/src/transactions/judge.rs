@@ -1,6 +1,8 @@
 //! Decides which isolation levels a history satisfies. It tries the strongest level first. If the
 //! history violates that one, the other levels are decided one by one, from the weakest.
 
+use crate::sorting;
+
 use super::cycles::{Cycle, Finder, Step};
 use super::dependencies::{DEPENDS, Dependencies, Events, order_mask};
 use super::facts::{Direct, Facts};
@@ -416,7 +418,9 @@ impl Judge<'_> {
         let mut more = Vec::new();
         for chain in self.facts.chains.iter().filter(|chain| chain.loose.len() > 1) {
             let mut writers = chain.loose.clone();
-            writers.sort_by_key(|&txn| std::cmp::Reverse(components.of[txn as usize]));
+            sorting::sort_by_key(&mut writers, |&txn| {
+                std::cmp::Reverse(components.of[txn as usize])
+            });
             more.extend(writers.windows(2).map(|two| Arc::new(two[0], two[1], Kind::WriteWrite)));
         }
         if !components.is_acyclic() {

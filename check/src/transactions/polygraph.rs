@@ -4,6 +4,8 @@
 //! Reachability decides most of these choices. A search with backtracking makes the rest (Papadimitriou,
 //! *The Serializability of Concurrent Database Updates*, 1979; Tan et al., *Cobra*, 2020).
 
+use crate::sorting;
+
 use super::dependencies::{Dependencies, Events};
 use super::facts::{Facts, INITIAL};
 use super::graph::{Graph, Node};
@@ -128,7 +130,7 @@ fn order(reach: &Reach) -> Vec<Node> {
     let row = |node: Node| &reach.bits[node as usize * reach.width..][..reach.width];
     let reached = |node: &Node| row(*node).iter().map(|word| word.count_ones()).sum::<u32>();
     let mut order: Vec<Node> = (0..nodes).collect();
-    order.sort_by_key(|node| std::cmp::Reverse(reached(node)));
+    sorting::sort_by_key(&mut order, |node| std::cmp::Reverse(reached(node)));
     order
 }
 

@@ -87,7 +87,8 @@ impl TopologicalOrder {
         may_delay: bool,
     ) -> Result<Shift, Vec<Edge>> {
         let ancestors = self.ancestors(from, to)?;
-        let mut descendants = BTreeSet::from([to]);
+        let mut descendants = BTreeSet::new();
+        descendants.insert(to);
         let mut open = vec![to];
         while may_delay && descendants.len() < ancestors.len() {
             let Some(node) = open.pop() else {

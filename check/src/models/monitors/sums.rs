@@ -2,6 +2,8 @@
 //! invocation, and at most the sum of the adds invoked before its response. This finds only
 //! contradictions: even if every read is within its bounds, there may be no valid order.
 
+use crate::sorting;
+
 /// An add, or a read with its result.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Term {
@@ -73,7 +75,7 @@ fn sums(mut adds: Vec<Term>, moment: impl Fn(&Term) -> u32) -> Vec<(u32, i128)> 
 fn too_low(initial: i128, read: &Term, terms: &[Term]) -> Vec<usize> {
     let is_before = |term: &&Term| !term.is_read && term.returned < read.invoked;
     let mut before: Vec<&Term> = terms.iter().filter(is_before).collect();
-    before.sort_by_key(|term| std::cmp::Reverse(term.amount));
+    sorting::sort_by_key(&mut before, |term| std::cmp::Reverse(term.amount));
     let (mut sum, mut calls) = (initial, vec![read.index]);
     for add in before {
         if sum > i128::from(read.amount) {
