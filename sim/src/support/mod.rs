@@ -8,6 +8,7 @@ pub mod measure;
 pub(crate) mod per_node;
 pub(crate) mod reuse;
 pub mod sequence;
+pub(crate) mod sorting;
 #[doc(hidden)]
 pub mod suggest;
 pub(crate) mod summary;

@@ -1,5 +1,6 @@
 //! Suggests the word that was probably meant.
 
+use crate::support::sorting::sort_by_key;
 use crate::support::text::{and_more, quoted_list};
 
 /// The most names that an error lists.
@@ -7,15 +8,23 @@ const LISTED: usize = 5;
 
 /// ``did you mean `word`?`` if a candidate is close. Otherwise it lists up to five, those that contain the word first.
 pub fn did_you_mean<S: AsRef<str>>(word: &str, candidates: &[S], what: &str) -> String {
-    match closest(word, candidates) {
+    let candidates: Vec<&str> = candidates.iter().map(AsRef::as_ref).collect();
+    suggestion(word, &candidates, what)
+}
+
+/// The part of [`did_you_mean`] that is compiled only once.
+fn suggestion(word: &str, candidates: &[&str], what: &str) -> String {
+    match closest(word, candidates.iter().copied()) {
         Some(candidate) => format!("did you mean `{candidate}`?"),
         None if candidates.is_empty() => format!("there are no {what}"),
         None if candidates.len() <= LISTED => format!("the {what} are {}", quoted_list(candidates)),
         None => {
             let lower = word.to_lowercase();
             let parts: Vec<&str> = lower.split(['_', '-', ' ']).filter(|it| it.len() > 2).collect();
-            let mut names: Vec<&str> = candidates.iter().map(AsRef::as_ref).collect();
-            names.sort_by_key(|name| !parts.iter().any(|part| name.to_lowercase().contains(part)));
+            let mut names = candidates.to_vec();
+            sort_by_key(&mut names, |name| {
+                !parts.iter().any(|part| name.to_lowercase().contains(part))
+            });
             let quoted = names.iter().map(|name| format!("`{name}`"));
             format!("the {what} are {}", and_more(quoted, LISTED))
         }

@@ -9,6 +9,7 @@ use crate::nodes::node::{Node, Protocol};
 use crate::randomness::random::{Domain, StreamId};
 use crate::storage::Position;
 use crate::support::id::{ClientId, NodeId, OperationId, ProcessId};
+use crate::support::sorting::{sort_by, sort_by_key};
 
 use super::clients::OPERATIONS;
 use super::{DiskCondition, QueuedEvent, World};
@@ -129,7 +130,7 @@ impl<N: Node + Clone> World<N> {
         }
 
         // The queue is ordered by arrival, but the caller needs the order of sending.
-        wire.sort_by_key(|(address, _)| *address);
+        sort_by_key(&mut wire, |(address, _)| *address);
         let sites = NodeId::all(self.node_count()).zip(open_syncs);
         let client_state = |client: &Client<N::Protocol>| ClientState {
             id: client.id,
@@ -182,9 +183,9 @@ impl<N: Node + Clone> World<N> {
 
     fn lone_node(&self, id: NodeId, mut open_syncs: VecDeque<(u64, Position)>) -> LoneNode<N> {
         let slot = &self.nodes[id.index()];
-        open_syncs.make_contiguous().sort_unstable();
+        sort_by(open_syncs.make_contiguous(), Ord::cmp);
         let mut timers: Vec<_> = slot.timers.armed().map(|(timer, _, _)| timer).collect();
-        timers.sort_unstable();
+        sort_by(&mut timers, Ord::cmp);
         let is_barrier = |sync| slot.blocking_sync == Some(sync);
         let open_syncs = open_syncs.into_iter();
         LoneNode {

@@ -9,6 +9,7 @@ use crate::faults::plan::{Action, CrashLimit, Item, Part, Target, Trigger};
 use crate::faults::predicate::Occurrences;
 use crate::storage::DiskError;
 use crate::support::id::NodeId;
+use crate::support::sorting::sort_by_key;
 use crate::time::SimTime;
 
 use super::actions::connections::ConnectionNotice;
@@ -72,7 +73,7 @@ impl ItemIndex {
         let sorted_by = |name_of: NameOf<O>| {
             let mut indices: Vec<usize> =
                 (0..items.len()).filter(|index| name_of(&items[*index]).is_some()).collect();
-            indices.sort_by_key(|index| name_of(&items[*index]));
+            sort_by_key(&mut indices, |index| name_of(&items[*index]));
             indices
         };
         let times = items.iter().enumerate();
@@ -139,7 +140,7 @@ impl<O> PlanState<O> {
             Some((predicate.earliest().min(until), watch))
         });
         let mut sleeping: Vec<_> = watched.collect();
-        sleeping.sort_by_key(|(time, _)| Reverse(*time));
+        sort_by_key(&mut sleeping, |(time, _)| Reverse(*time));
         let after_event =
             items.iter().enumerate().filter_map(|(index, item)| Some((item.behind()?, index)));
         Self {

@@ -12,11 +12,10 @@ pub fn nearest_names(word: &str, names: &[&str]) -> String {
         return names.join(", ");
     }
     let word = word.to_lowercase();
-    let mut names = names.to_vec();
-    names.sort_by_cached_key(|name| {
+    let (near, others): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| {
         let name = name.to_lowercase();
         let overlaps = name.contains(&word) || word.contains(&name);
-        !overlaps && closest(&word, [&name]).is_none()
+        overlaps || closest(&word, [&name]).is_some()
     });
-    and_more(names.iter(), MAX_NAMES)
+    and_more([near, others].concat().iter(), MAX_NAMES)
 }

@@ -3,6 +3,7 @@
 use crate::network::LinkSet;
 use crate::nodes::node::Node;
 use crate::support::id::NodeId;
+use crate::support::sorting::sort_by;
 use crate::time::queue::QueueError;
 use crate::world::links::Barrier;
 use crate::world::step::ActionOutcome;
@@ -98,10 +99,12 @@ impl<N: Node> World<N> {
         let link = |pending: &Pending<N::Protocol>| {
             pending.message().map(|(address, _)| (address.from, address.to))
         };
-        let links: std::collections::BTreeSet<_> = free.iter().filter_map(link).collect();
+        let mut links: Vec<_> = free.iter().filter_map(link).collect();
+        sort_by(&mut links, Ord::cmp);
         let due = self.queue.entries().into_iter().filter(|(time, _)| *time == self.now);
-        let due =
-            due.filter(|(_, pending)| link(pending).is_some_and(|pair| links.contains(&pair)));
+        let due = due.filter(|(_, pending)| {
+            link(pending).is_some_and(|pair| links.binary_search(&pair).is_ok())
+        });
         let names: Vec<_> = due.filter_map(|(_, pending)| pending.message_id()).collect();
         let take = |name| self.queue.take(|pending| pending.message_id() == Some(name));
         names.into_iter().filter_map(take).collect()
