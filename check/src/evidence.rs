@@ -9,6 +9,7 @@ use crate::diagram;
 use crate::history::{History, OperationId};
 use crate::interval::{Band, WindowOperation};
 use crate::model::Model;
+use crate::sorting;
 
 /// The limit on the work of a check. Work is counted, not timed, so that a finding depends on the history alone. Each
 /// key has this budget. The explanation of a violation has a smaller one, which grows with the history and never
@@ -389,7 +390,7 @@ impl Explanation {
         let texts = self.edges.iter().map(|edge| &edge.reason).chain([&self.sentence]);
         let mut words = texts.flat_map(|text| text.split(|c: char| !c.is_alphanumeric()));
         let mut ids: Vec<String> = self.window.iter().map(|it| it.id.to_string()).collect();
-        ids.sort_unstable();
+        sorting::sort(&mut ids);
         words.any(|word| ids.binary_search_by(|id| id.as_str().cmp(word)).is_ok())
     }
 

@@ -1,7 +1,12 @@
-//! Stable sorts for cold code. The standard sort is large, and is compiled again for each call, as
-//! it is for each `collect` into a B-tree. These sorts share one copy of it, and are slower.
+//! Stable sorts, most of them for cold code. The standard sort is large, and is compiled again for each call, as
+//! it is for each `collect` into a B-tree. These sorts share their copies of it.
 
 use std::cmp::Ordering;
+
+/// Sorts like [`slice::sort`].
+pub(crate) fn sort<T: Ord>(items: &mut [T]) {
+    sort_by(items, T::cmp);
+}
 
 /// Sorts like [`slice::sort_by`].
 pub(crate) fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
@@ -16,10 +21,19 @@ pub(crate) fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |one, other| key(one).cmp(&key(other)));
 }
 
+/// Like [`sort_by_key`] for a key that is a number. This is as fast as the standard sort.
+pub(crate) fn sort_by_number<T: Copy>(items: &mut Vec<T>, number: impl Fn(&T) -> u32) {
+    // The index in the lower half makes the sort stable.
+    let pack = |(index, item): (usize, &T)| u64::from(number(item)) << 32 | index as u64;
+    let mut packed: Vec<u64> = items.iter().enumerate().map(pack).collect();
+    packed.sort_unstable();
+    *items = packed.iter().map(|&packed| items[packed as u32 as usize]).collect();
+}
+
 /// Returns the different items, ascending.
 pub(crate) fn distinct<T: Ord>(items: impl Iterator<Item = T>) -> Vec<T> {
     let mut items: Vec<T> = items.collect();
-    sort_by(&mut items, T::cmp);
+    sort(&mut items);
     items.dedup();
     items
 }
@@ -48,6 +62,9 @@ mod tests {
         fn it_agrees_with_the_standard_sort(mut items in prop::collection::vec((0..5_u8, any::<u8>()), 0..40)) {
             let mut expected = items.clone();
             expected.sort_by_key(|item| item.0);
+            let mut by_number = items.clone();
+            super::sort_by_number(&mut by_number, |item| u32::from(item.0));
+            prop_assert_eq!(&by_number, &expected);
             super::sort_by_key(&mut items, |item| item.0);
             prop_assert_eq!(items, expected);
         }

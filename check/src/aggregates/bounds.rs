@@ -129,7 +129,7 @@ struct Sums {
 impl Sums {
     fn new(adds: &[&Op]) -> Self {
         let running = |mut times: Vec<(u64, i128)>| {
-            times.sort_unstable();
+            sorting::sort(&mut times);
             let (mut negative, mut positive) = (0, 0);
             let sum = |(time, amount): (u64, i128)| {
                 negative += amount.min(0);

@@ -119,8 +119,8 @@ fn in_order(mut entries: Vec<Entry>) -> Vec<Entry> {
         for (number, &(_, _, position, _)) in (0u32..).zip(&entries) {
             places[position] = number;
         }
-        let placed = places.into_iter().filter(|number| *number != NONE);
-        entries = placed.map(|number| entries[number as usize]).collect();
+        places.retain(|number| *number != NONE);
+        entries = places.iter().map(|&number| entries[number as usize]).collect();
     }
     entries.sort_unstable();
     entries

@@ -5,6 +5,7 @@
 use crate::finding::Budget;
 use crate::history::Moment;
 use crate::model::Shortcut;
+use crate::sorting;
 
 use super::consistency::Consistency;
 use super::erased::{Erased, Operation};
@@ -54,7 +55,7 @@ fn between(
         .filter(|(at, _)| first.is_none_or(|first| first <= *at))
         .filter(|(at, _)| end.is_none_or(|end| *at <= end))
         .collect();
-    returns.sort_unstable();
+    sorting::sort(&mut returns);
     // With the last response, the part is certainly violated.
     let (&(_, last), before) = returns.split_last().expect("a part in violation has an answer");
     let is_whole = |&(_, index): &(_, usize)| !is_broken(model, part, index, budget);

@@ -192,9 +192,12 @@ impl Attempt<'_> {
     fn without_witnesses(&mut self, mut is_kept: Vec<bool>) -> Option<Found> {
         let all: Vec<usize> = (0..self.operations.len()).collect();
         let mut gone: Vec<usize> = all.iter().copied().filter(|&index| !is_kept[index]).collect();
-        while let Some(writer) = gone.pop() {
+        while let Some(writer) = gone.pop().map(|index| self.operations[index]) {
             for reader in places(&is_kept) {
-                if !self.seen(reader, &[writer]).is_empty() {
+                let operation = self.operations[reader];
+                if self.may_precede(writer, operation)
+                    && self.visibility.promised(operation, writer)
+                {
                     is_kept[reader] = false;
                     gone.push(reader);
                 }
@@ -233,12 +236,16 @@ impl Attempt<'_> {
     /// Returns those of `writers` whose effect the operation may have observed.
     fn seen(&self, reader: usize, writers: &[usize]) -> Vec<usize> {
         let reader = self.operations[reader];
-        let is_seen = |writer: &usize| {
-            let writer = self.operations[*writer];
-            let is_late = self.consistency == Consistency::Linearizable && is_over(reader, writer);
-            reader.id != writer.id && !is_late && self.visibility.promised(reader, writer)
-        };
-        writers.iter().copied().filter(is_seen).collect()
+        let may_precede = |writer: &usize| self.may_precede(self.operations[*writer], reader);
+        let writers: Vec<usize> = writers.iter().copied().filter(may_precede).collect();
+        let candidates: Vec<_> = writers.iter().map(|&index| self.operations[index]).collect();
+        let observed = self.visibility.promised_among(reader, &candidates);
+        observed.into_iter().map(|place| writers[place]).collect()
+    }
+
+    fn may_precede(&self, writer: &Operation, reader: &Operation) -> bool {
+        let is_late = self.consistency == Consistency::Linearizable && is_over(reader, writer);
+        reader.id != writer.id && !is_late
     }
 
     fn search(&mut self, kept: &[usize]) -> (Answer, Option<usize>) {

@@ -2,7 +2,7 @@
 //! ([`Model::may_see`](crate::Model::may_see)).
 
 use super::consistency::Consistency;
-use super::erased::{Erased, Operation};
+use super::erased::{Doubt, Erased, Operation};
 
 /// Decides for pairs of operations of a window or key whether one may have observed the other.
 pub(super) struct Visibility<'a> {
@@ -70,38 +70,20 @@ impl<'a> Visibility<'a> {
         Self { model, first_part: parts.map(|o| o.invoked.time).min() }
     }
 
-    /// Returns the answer of the model. A pure operation has no effect to observe.
-    fn told(&self, reader: &Operation, writer: &Operation, in_parts: bool) -> Option<bool> {
-        if self.model.is_pure(writer.input, writer.output()) {
-            return Some(false);
-        }
-        self.model.may_see(reader.input, reader.output(), writer.input, writer.output(), in_parts)
+    /// Returns the indexes of the writers whose effect `reader` may have observed. If the model makes
+    /// no promise, these are all that have an effect.
+    pub(super) fn promised_among(&self, reader: &Operation, writers: &[&Operation]) -> Vec<usize> {
+        self.model.observed(reader, writers, self.first_part.is_some(), Doubt::Assume)
     }
 
-    /// Returns whether `reader` may have observed the effect of `writer`. If the model makes no
-    /// promise, returns true. This is for decisions that affect a verdict.
+    /// Like [`promised_among`](Self::promised_among), for one writer.
     pub(super) fn promised(&self, reader: &Operation, writer: &Operation) -> bool {
-        self.told(reader, writer, self.first_part.is_some()).unwrap_or(true)
+        !self.promised_among(reader, &[writer]).is_empty()
     }
 
-    /// Like [`promised`](Self::promised), but for decisions that affect only an explanation. If the
-    /// model makes no promise, returns whether `writer` alone makes the response of `reader` right
-    /// that was wrong without it.
+    /// Like [`promised`](Self::promised), but [guesses](Doubt::Guess) if the model makes no promise.
     pub(super) fn guessed(&self, reader: &Operation, writer: &Operation) -> bool {
-        self.guessed_if(reader, writer, self.first_part.is_some())
-    }
-
-    fn guessed_if(&self, reader: &Operation, writer: &Operation, in_parts: bool) -> bool {
-        self.told(reader, writer, in_parts).unwrap_or_else(|| {
-            let (input, output) = (reader.input, reader.output());
-            let initial = self.model.initial();
-            output.is_some()
-                && !self.model.answers(&initial, input, output)
-                && self
-                    .model
-                    .step(&initial, writer.input, None)
-                    .is_some_and(|state| self.model.answers(&state, input, output))
-        })
+        !self.model.observed(reader, &[writer], self.first_part.is_some(), Doubt::Guess).is_empty()
     }
 
     /// Returns whether the operation belongs together with those that it may have observed,
@@ -124,8 +106,9 @@ impl<'a> Visibility<'a> {
         // What was appended after the response of the reader is not part of that response.
         let end = reader.completed().filter(|_| facts.is_timed).map_or(u64::MAX, |at| at.time);
         let in_parts = self.first_part.is_some_and(|first| first <= end);
-        for (index, writer) in operations.iter().enumerate() {
-            if writer.id == reader.id || !self.guessed_if(reader, writer, in_parts) {
+        for index in self.model.observed(reader, operations, in_parts, Doubt::Guess) {
+            let writer = operations[index];
+            if writer.id == reader.id {
                 continue;
             }
             if facts.is_timed && is_over(reader, writer) {
@@ -200,6 +183,7 @@ pub(super) fn that_matter(
     // If real time must be respected, an operation that returned before another was invoked cannot
     // have observed it.
     let is_timed = consistency == Consistency::Linearizable;
+    let mut writers: Vec<_> = unseen.iter().map(|&index| operations[index]).collect();
     let mut next = 0;
     while next < seen.len() && !unseen.is_empty() {
         let index = seen[next];
@@ -208,15 +192,12 @@ pub(super) fn that_matter(
             continue;
         }
         let reader = operations[index];
-        unseen.retain(|&writer| {
-            let writes = operations[writer];
-            let is_seen =
-                !(is_timed && is_over(reader, writes)) && visibility.promised(reader, writes);
-            if is_seen {
-                seen.push(writer);
-            }
-            !is_seen
-        });
+        // Operations are in the order of their invocations, so those that came too late are last.
+        let early = writers.partition_point(|writer| !(is_timed && is_over(reader, writer)));
+        for place in visibility.promised_among(reader, &writers[..early]).into_iter().rev() {
+            writers.remove(place);
+            seen.push(unseen.remove(place));
+        }
     }
     seen.sort_unstable();
     seen

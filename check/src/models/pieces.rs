@@ -7,6 +7,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::sorting;
+
 /// The most texts in a value that is easy to read.
 const SHORT: usize = 24;
 
@@ -44,7 +46,7 @@ impl Pieces {
         mut written: Vec<(&str, Writer)>,
         found: &[(usize, &str)],
     ) -> Option<Self> {
-        written.sort_unstable();
+        sorting::sort(&mut written);
         let mut texts: Vec<(String, Vec<Writer>)> = Vec::with_capacity(written.len() + 1);
         if let Some(initial) = initial.filter(|text| !text.is_empty()) {
             texts.push((initial.to_owned(), Vec::new()));
@@ -57,7 +59,7 @@ impl Pieces {
                 _ => texts.push((text.to_owned(), vec![writer])),
             }
         }
-        texts.sort_unstable();
+        sorting::sort(&mut texts);
         let begins = |pair: &[(String, Vec<Writer>)]| pair[1].0.starts_with(&pair[0].0);
         if texts.first().is_none_or(|(text, _)| text.is_empty()) {
             return None;

@@ -83,6 +83,16 @@ pub(super) trait Erased {
         in_parts: bool,
     ) -> Option<bool>;
 
+    /// Returns the indexes of the writers whose effect the reader may have observed. Checks ask this
+    /// for all pairs of operations, so the loop is compiled for each model.
+    fn observed(
+        &self,
+        reader: &Operation,
+        writers: &[&Operation],
+        in_parts: bool,
+        doubt: Doubt,
+    ) -> Vec<usize>;
+
     fn explains(&self, operations: &[&Operation], order: &[usize]) -> bool;
     fn certain(&self, operations: &[&Operation]) -> Vec<usize>;
     fn shortcut(&self, operations: &[&Operation]) -> Option<Shortcut>;
@@ -104,6 +114,16 @@ pub(super) trait Erased {
 
     /// Returns a table that has only the initial state, with the number [`INITIAL`].
     fn state_table(&self) -> Box<dyn StateTable<'_> + '_>;
+}
+
+/// Whether a reader counts as having observed a writer if the model makes no promise.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Doubt {
+    /// It does. This is for decisions that affect a verdict.
+    Assume,
+    /// It does if the writer alone makes a response right that was wrong without it. This is for
+    /// decisions that affect only an explanation.
+    Guess,
 }
 
 /// The number of the initial state in a [`StateTable`].

@@ -1,7 +1,7 @@
 //! Turns numbers back into inputs, outputs and states, and passes them to a model.
 
 use std::borrow::Cow;
-use std::cell::RefCell;
+use std::cell::{LazyCell, RefCell};
 use std::hash::Hash;
 use std::sync::mpsc::{self, Receiver, Sender};
 
@@ -11,7 +11,7 @@ use crate::model::{Asked, Automaton, Call, Guard, Model, Rest, Shortcut, Sources
 use crate::pool::Pool;
 use crate::table::{self, States, footprint};
 
-use super::{Erased, Input, Operation, Output, Partial, Places, Remainder, State};
+use super::{Doubt, Erased, Input, Operation, Output, Partial, Places, Remainder, State};
 use super::{StateTable, Stepped};
 
 /// A model, with the values that the numbers stand for.
@@ -159,6 +159,41 @@ impl<M: Model> Erased for Typed<'_, M> {
             self.output(&partial, written),
             in_parts,
         )
+    }
+
+    fn observed(
+        &self,
+        reader: &Operation,
+        writers: &[&Operation],
+        in_parts: bool,
+        doubt: Doubt,
+    ) -> Vec<usize> {
+        let (model, partial) = (self.model, self.partial.borrow());
+        let (input, output) = (self.input(reader.input), self.output(&partial, reader.output()));
+        let initial = LazyCell::new(|| model.initial());
+        let needs_writer =
+            LazyCell::new(|| output.is_some() && !model.answers(&initial, input, output));
+        let explains = |writer| {
+            model
+                .step(&initial, writer, None)
+                .is_some_and(|state| model.answers(&state, input, output))
+        };
+        let mut observed = Vec::new();
+        for (index, writer) in writers.iter().enumerate() {
+            let (writer, written) =
+                (self.input(writer.input), self.output(&partial, writer.output()));
+            // A pure operation has no effect to observe.
+            if model.is_pure(writer, written) {
+                continue;
+            }
+            let promised = model.may_see(input, output, writer, written, in_parts);
+            if promised
+                .unwrap_or_else(|| doubt == Doubt::Assume || (*needs_writer && explains(writer)))
+            {
+                observed.push(index);
+            }
+        }
+        observed
     }
 
     fn explains(&self, operations: &[&Operation], order: &[usize]) -> bool {

@@ -13,6 +13,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use crate::model::Shortcut;
+use crate::sorting;
 
 /// An add or a read.
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +60,7 @@ fn places(steps: &[Step]) -> Result<Vec<Option<usize>>, Vec<usize>> {
     let mut place_of: Vec<Option<usize>> = steps.iter().map(place).collect();
     let mut waiting: Vec<usize> =
         (0..steps.len()).filter(|&at| steps[at].is_add && steps[at].count.is_none()).collect();
-    waiting.sort_unstable_by_key(|&at| Reverse(steps[at].invoked));
+    sorting::sort_by_number(&mut waiting, |&at| u32::MAX - steps[at].invoked);
     let mut ready = BinaryHeap::new();
     let (mut places, mut moments) = (Vec::new(), Vec::new());
     for (place, window) in windows.iter().enumerate().skip(1) {

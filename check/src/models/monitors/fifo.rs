@@ -9,6 +9,7 @@
 use std::hash::Hash;
 
 use crate::model::Shortcut;
+use crate::sorting;
 use crate::table::States;
 
 /// The kind of a call.
@@ -100,11 +101,11 @@ pub(super) fn take<V>(steps: &[Step<V>], element: &Element) -> (u32, u32) {
 /// their takes. An element that was taken before another was put comes before it.
 fn order<V>(steps: &[Step<V>], elements: &[Element]) -> Option<Vec<usize>> {
     let mut by_put: Vec<usize> = (0..elements.len()).collect();
-    by_put.sort_unstable_by_key(|&at| steps[elements[at].put].invoked);
+    sorting::sort_by_number(&mut by_put, |&at| steps[elements[at].put].invoked);
     let mut by_put_return = by_put.clone();
-    by_put_return.sort_unstable_by_key(|&at| steps[elements[at].put].returned);
+    sorting::sort_by_number(&mut by_put_return, |&at| steps[elements[at].put].returned);
     let mut by_take_return = by_put.clone();
-    by_take_return.sort_unstable_by_key(|&at| take(steps, &elements[at]).1);
+    sorting::sort_by_number(&mut by_take_return, |&at| take(steps, &elements[at]).1);
     let (mut put_return, mut take_return, mut put) = (0, 0, 0);
     let mut is_placed = vec![false; elements.len()];
     // The elements whose put can be next, sorted by the invocation of their take.
@@ -251,7 +252,7 @@ fn overtaken<V>(steps: &[Step<V>], elements: &[Element]) -> Option<Vec<usize>> {
     // The elements, sorted by the response of their put. For each, `latest` has the element that
     // was taken last, of it and those before it.
     let mut by_put: Vec<usize> = (0..elements.len()).collect();
-    by_put.sort_unstable_by_key(|&at| steps[elements[at].put].returned);
+    sorting::sort_by_number(&mut by_put, |&at| steps[elements[at].put].returned);
     let mut latest: Vec<usize> = Vec::with_capacity(by_put.len());
     for &at in &by_put {
         let best = latest
@@ -289,7 +290,7 @@ pub(super) fn covered<V>(
         .map(|element| (steps[element.put].returned, take(steps, element).0, element))
         .filter(|(from, to, _)| from < to)
         .collect();
-    inside.sort_unstable_by_key(|(from, ..)| *from);
+    sorting::sort_by_number(&mut inside, |(from, ..)| *from);
     let (mut reached, mut at) = (steps[empty].invoked, 0);
     let mut calls = vec![empty];
     loop {

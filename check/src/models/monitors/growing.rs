@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::hash::Hash;
 
 use crate::model::Shortcut;
+use crate::sorting;
 use crate::table::States;
 
 /// The kind of a call.
@@ -44,7 +45,7 @@ pub(crate) fn decide<V: Ord + Hash>(steps: &[Step<'_, V>]) -> Option<Shortcut> {
             Action::Add(_) => None,
         })
         .collect();
-    reads.sort_unstable_by_key(|&(size, invoked, ..)| (size, invoked));
+    sorting::sort_by_key(&mut reads, |&(size, invoked, ..)| (size, invoked));
     // For each element, the first read that contains it.
     let mut first = vec![usize::MAX; adds.len()];
     for (place, &(size, _, read, all)) in reads.iter().enumerate() {

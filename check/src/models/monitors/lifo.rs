@@ -16,6 +16,7 @@
 use std::hash::Hash;
 
 use crate::model::Shortcut;
+use crate::sorting;
 
 use super::fifo::{Action, Element, Step, covered, elements, sorted, take};
 
@@ -78,7 +79,7 @@ pub(super) fn decide_by<V: Copy + Eq + Hash>(
             placed.extend(element.take.map(|pop| ((moment, 1), pop)));
         }
     }
-    all.sort_unstable_by_key(|value| value.from);
+    sorting::sort_by_number(&mut all, |value| value.from);
     let runs = runs(&all);
     for (number, step) in steps.iter().enumerate() {
         if matches!(step.action, Action::Empty) {

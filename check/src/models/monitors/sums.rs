@@ -42,7 +42,7 @@ pub(crate) fn out_of_bounds(initial: i64, terms: &[Term]) -> Option<OutOfBounds>
         i128::from(initial) + count.checked_sub(1).map_or(0, |last| sums[last].1)
     };
     let mut reads: Vec<Term> = terms.iter().filter(|term| term.is_read).copied().collect();
-    reads.sort_unstable_by_key(|read| read.returned);
+    sorting::sort_by_number(&mut reads, |read| read.returned);
     for read in reads {
         let sum = i128::from(read.amount);
         if sum < below(&lows, read.invoked) {
@@ -61,7 +61,7 @@ pub(crate) fn out_of_bounds(initial: i64, terms: &[Term]) -> Option<OutOfBounds>
 
 /// Returns the running sums of the adds in the order of `moment`.
 fn sums(mut adds: Vec<Term>, moment: impl Fn(&Term) -> u32) -> Vec<(u32, i128)> {
-    adds.sort_unstable_by_key(&moment);
+    sorting::sort_by_number(&mut adds, &moment);
     let mut sum = 0;
     let mut add = |term: &Term| {
         sum += i128::from(term.amount);
