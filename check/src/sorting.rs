@@ -1,5 +1,6 @@
-//! Stable sorts, most of them for cold code. The standard sort is large, and is compiled again for each call, as
-//! it is for each `collect` into a B-tree. These sorts share their copies of it.
+//! Stable sorts that build fast. The standard sort is large, and is compiled again for each call,
+//! as it is for each `collect` into a B-tree. Except for [`sort_by_number`], these are for cold
+//! code: they share one copy of it, and run slower.
 
 use std::cmp::Ordering;
 

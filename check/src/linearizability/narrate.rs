@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use crate::fact::Fact;
 use crate::finding::Explanation;
 use crate::history::{Moment, OperationId, Outcome};
+use crate::model::default_description;
 use crate::shown::precedes;
 use crate::sorting;
 
@@ -262,26 +263,20 @@ impl<'a> Narrator<'a> {
         let input = self.blamed.input;
         self.model.describe_expected(state, input).or_else(|| {
             // A model may ignore, or refuse with a panic, a response to another kind of operation.
-            let equal = self
-                .part
-                .operations
-                .iter()
-                .filter(|other| self.model.is_same_input(other.input, input));
+            let is_equal = |other: &&&Operation| self.model.is_same_input(other.input, input);
+            let equal = self.part.operations.iter().filter(is_equal);
             let mut outputs = equal.filter_map(|other| other.output()).take(TRIED);
             let right = outputs.find(|output| self.model.answers(state, input, Some(output)))?;
-            Some(
-                self.own_description(input, Some(right))
-                    .unwrap_or_else(|| self.model.debug_output(right)),
-            )
+            let description = self.own_description(input, Some(right));
+            Some(description.unwrap_or_else(|| self.model.debug_output(right)))
         })
     }
 
     /// Returns the model's description, unless that is the default one.
     fn own_description(&self, input: Input, output: Option<&Output>) -> Option<String> {
         let description = self.model.describe(input, output);
-        let output =
-            output.map_or_else(|| "?".to_owned(), |output| self.model.debug_output(output));
-        let default = format!("{} -> {output}", self.model.debug_input(input));
+        let output = output.map(|output| self.model.debug_output(output));
+        let default = default_description(&self.model.debug_input(input), output.as_deref());
         (description != default).then_some(description)
     }
 

@@ -84,20 +84,18 @@ fn by_component<'a>(operations: &'a [Operation], model: &'a dyn Erased) -> Vec<P
             parent[root] = self::root(&mut parent, first);
         }
     }
-    let mut names: BTreeMap<usize, Vec<&str>> = BTreeMap::new();
+    // By the root of each component: its keys, and its operations.
+    let mut names = vec![Vec::<&str>::new(); parent.len()];
     for (key, &number) in &numbers {
-        names.entry(root(&mut parent, number)).or_default().push(key);
+        names[root(&mut parent, number)].push(key);
     }
-    let mut parts: BTreeMap<usize, Part<'a>> = BTreeMap::new();
+    let mut parts: Vec<_> =
+        names.iter().map(|keys| Part::new(Some(keys.join(", ").into()))).collect();
     for operation in operations {
         let keys = model.keys(operation.input);
-        let root = root(&mut parent, numbers[&keys[0]]);
-        let part = parts
-            .entry(root)
-            .or_insert_with(|| Part::new(Some(Cow::Owned(names[&root].join(", ")))));
-        part.push(operation);
+        parts[root(&mut parent, numbers[&keys[0]])].push(operation);
     }
-    let mut parts: Vec<_> = parts.into_values().collect();
+    parts.retain(|part| !part.operations.is_empty() || !part.failed.is_empty());
     sorting::sort_by(&mut parts, |a, b| a.key.cmp(&b.key));
     parts
 }

@@ -2,11 +2,11 @@
 //! and holds before it.
 //!
 //! Invariant: an operation is kept only together with all operations whose effect it may have
-//! observed ([`Model::may_see`](crate::Model::may_see), restricted by real time), or with a response that lacks their
-//! effect ([`Model::remainder`](crate::Model::remainder)). If the whole history had a linearization, removing the other
-//! operations from it would leave a linearization of the kept ones. So a violation of the kept
-//! operations is a violation of the whole history, and a stale read never shrinks to a read of a
-//! value that nobody wrote.
+//! observed ([`Model::may_see`](crate::Model::may_see), restricted by real time), or with a
+//! response that lacks their effect ([`Model::remainder`](crate::Model::remainder)). If the whole
+//! history had a linearization, removing the other operations from it would leave a linearization
+//! of the kept ones. So a violation of the kept operations is a violation of the whole history, and
+//! a stale read never shrinks to a read of a value that nobody wrote.
 
 use super::consistency::Consistency;
 use super::erased::{Erased, Operation, Remainder};

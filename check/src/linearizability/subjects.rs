@@ -33,7 +33,7 @@ const FAILED_CAS: &str = "failed-cas";
 #[cfg(not(test))]
 pub static SUBJECTS: [Checker; 11] = CHECKERS;
 
-/// A constant is compiled only where it is used. A static would add a minute to the build of the unit tests.
+/// A constant is compiled only where it is used. A static would slow the unit tests' build.
 #[cfg(test)]
 pub const SUBJECTS: [Checker; 11] = CHECKERS;
 

@@ -70,8 +70,8 @@ impl<'a> Visibility<'a> {
         Self { model, first_part: parts.map(|o| o.invoked.time).min() }
     }
 
-    /// Returns the indexes of the writers whose effect `reader` may have observed. If the model makes
-    /// no promise, these are all that have an effect.
+    /// Returns the indexes of the writers whose effect `reader` may have observed. If the model
+    /// makes no promise, these are all that have an effect.
     pub(super) fn promised_among(&self, reader: &Operation, writers: &[&Operation]) -> Vec<usize> {
         self.model.observed(reader, writers, self.first_part.is_some(), Doubt::Assume)
     }
@@ -81,7 +81,8 @@ impl<'a> Visibility<'a> {
         !self.promised_among(reader, &[writer]).is_empty()
     }
 
-    /// Like [`promised`](Self::promised), but [guesses](Doubt::Guess) if the model makes no promise.
+    /// Like [`promised`](Self::promised), but [guesses](Doubt::Guess) if the model makes no
+    /// promise.
     pub(super) fn guessed(&self, reader: &Operation, writer: &Operation) -> bool {
         !self.model.observed(reader, &[writer], self.first_part.is_some(), Doubt::Guess).is_empty()
     }
@@ -165,7 +166,8 @@ pub(super) fn with_writers<'a>(
 /// effect makes no difference, and each would double the configurations of a search.
 ///
 /// If there is a valid order with such an operation, there is one without it, by the promise of
-/// [`Model::may_see`](crate::Model::may_see). Conversely, an order without it is one in which it never took effect.
+/// [`Model::may_see`](crate::Model::may_see). Conversely, an order without it is one in which it
+/// never took effect.
 ///
 /// Returns the indexes of the other operations, ascending.
 pub(super) fn that_matter(

@@ -311,7 +311,8 @@ pub trait Model {
 
     /// Describes the operation in a few words, for explanations. An `output` of `None` is unknown.
     fn describe(&self, input: &Self::Input, output: Option<&Self::Output>) -> String {
-        describe_by_debug(input, output)
+        let output = output.map(|output| format!("{output:?}"));
+        default_description(&format!("{input:?}"), output.as_deref())
     }
 
     /// Says what a client did, in the past tense: `wrote k0 = "a"`, or without a response
@@ -342,9 +343,7 @@ pub trait Model {
     }
 }
 
-pub(crate) fn describe_by_debug(input: &impl Debug, output: Option<&impl Debug>) -> String {
-    match output {
-        Some(output) => format!("{input:?} -> {output:?}"),
-        None => format!("{input:?} -> ?"),
-    }
+/// Returns the default of [`Model::describe`], from what `Debug` prints for an input and an output.
+pub(crate) fn default_description(input: &str, output: Option<&str>) -> String {
+    format!("{input} -> {}", output.unwrap_or("?"))
 }

@@ -83,8 +83,8 @@ pub(super) trait Erased {
         in_parts: bool,
     ) -> Option<bool>;
 
-    /// Returns the indexes of the writers whose effect the reader may have observed. Checks ask this
-    /// for all pairs of operations, so the loop is compiled for each model.
+    /// Returns the indexes of the writers whose effect the reader may have observed. Checks ask
+    /// this for all pairs of operations, so the loop is compiled for each model.
     fn observed(
         &self,
         reader: &Operation,

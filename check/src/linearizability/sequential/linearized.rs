@@ -1,7 +1,7 @@
 //! A linearizable history is sequentially consistent (Herlihy & Wing 1990, section 3.3). Its order is far easier to find:
 //! real time limits the choices, and each key is searched alone.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::finding::Budget;
 use crate::history::OperationId;
@@ -9,6 +9,7 @@ use crate::linearizability::consistency::Consistency;
 use crate::linearizability::erased::{Erased, Operation};
 use crate::linearizability::{Judged, PartAnswer, judge, parts};
 use crate::pool::PooledMap;
+use crate::sorting;
 
 /// Returns one order of all operations, if each key is found to be linearizable.
 pub(super) fn order(
@@ -35,35 +36,37 @@ pub(super) fn order(
     Some(Judged { answer: PartAnswer::Order(merge(&orders)?), steps })
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Neighbours {
     unplaced_predecessors: usize,
-    successors: Vec<OperationId>,
+    successors: Vec<usize>,
 }
 
 /// Sorts topologically. The orders of keys and processes can contradict each other only if entries have equal times.
 fn merge(orders: &[Vec<OperationId>]) -> Option<Vec<OperationId>> {
-    let mut graph = BTreeMap::new();
-    graph.extend(orders.iter().flatten().map(|&id| (id, Neighbours::default())));
+    let ids = sorting::distinct(orders.iter().flatten().copied());
+    let place = |id: &OperationId| ids.binary_search(id).expect("every id is listed");
+    let mut graph = vec![Neighbours::default(); ids.len()];
     for pair in orders.iter().flat_map(|order| order.windows(2)) {
-        graph.entry(pair[0]).or_default().successors.push(pair[1]);
-        graph.entry(pair[1]).or_default().unplaced_predecessors += 1;
+        let (first, second) = (place(&pair[0]), place(&pair[1]));
+        graph[first].successors.push(second);
+        graph[second].unplaced_predecessors += 1;
     }
 
     let mut ready: Vec<_> =
-        graph.keys().copied().filter(|id| graph[id].unplaced_predecessors == 0).collect();
+        (0..ids.len()).filter(|&at| graph[at].unplaced_predecessors == 0).collect();
     let mut merged = Vec::new();
-    while let Some(id) = ready.pop() {
-        merged.push(id);
-        for successor in graph.remove(&id)?.successors {
-            let neighbours = graph.get_mut(&successor)?;
+    while let Some(at) = ready.pop() {
+        merged.push(ids[at]);
+        for successor in std::mem::take(&mut graph[at].successors) {
+            let neighbours = &mut graph[successor];
             neighbours.unplaced_predecessors -= 1;
             if neighbours.unplaced_predecessors == 0 {
                 ready.push(successor);
             }
         }
     }
-    graph.is_empty().then_some(merged)
+    (merged.len() == ids.len()).then_some(merged)
 }
 
 #[cfg(test)]
