@@ -15,7 +15,7 @@
 
 mod adapter;
 #[path = "../../../../explore/tests/explore/models/mod.rs"]
-#[expect(dead_code, unused_imports, reason = "the tests use more of the models")]
+#[allow(dead_code, unused_imports, reason = "only the tests use one of the models")]
 mod models;
 mod own;
 
