@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use orrery_harness::CaseError;
+use orrery_run::spec::CaseError;
 use orrery_scenarios::ScenarioErrors;
 
 /// An error that prevents an evaluation.

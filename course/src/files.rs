@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use orrery_harness::check::encoding::decoded;
-use orrery_harness::internal::{self, NewFiles};
-use orrery_harness::write_atomically;
+use orrery_run::files::{self, NewFiles, write_atomically};
 use orrery_sandbox::Cleanup;
 
 use crate::Error;
@@ -171,7 +170,7 @@ pub fn write(root: &Path, files: &Files) -> Result<(), Error> {
 }
 
 pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    put(path, bytes, || internal::write_file(path, bytes))
+    put(path, bytes, || files::write_file(path, bytes))
 }
 
 /// Like [`write`], for files that do not exist yet. If one cannot be written, none remains, and neither does a new folder.

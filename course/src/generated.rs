@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-use orrery_harness::internal::has_content;
+use orrery_run::files::has_content;
 
 use crate::Error;
 use crate::files::{self, Files};

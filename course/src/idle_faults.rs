@@ -2,7 +2,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use orrery_harness::sweep::PlannedFault;
+use orrery_search::sweep::PlannedFault;
 
 use crate::evaluate::Observer;
 

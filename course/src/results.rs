@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use orrery_harness::counterexample::Counterexample;
+use orrery_explain::counterexample::Counterexample;
 use orrery_harness::sim::text::plural;
 use serde::{Deserialize, Serialize};
 

@@ -5,38 +5,37 @@
 //! need the debugger, write `orrery_harness` in place of `orrery` in that test.
 //!
 //! [`property`] begins with a short example, and has all properties, faults and environments.
-//! The other modules run, judge, shrink, record and replay any [`Node`](orrery_sim::Node).
 //!
-//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
+//! The other modules only name what programs need of the crates that do the work: `orrery-run`, `orrery-search` and
+//! `orrery-explain`. This crate must never know a terminal or a scenario file. Users' tests compile it without
+//! optimisation, so what an event calls here must be generic, or cheap.
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place. `support/panics.rs` and `property/watchdog.rs` say why they
-// need thread-local state.
+// The lint does not accept an `expect` at a narrower place.
 #![expect(
     clippy::disallowed_macros,
-    reason = "a panic hook has no other way to speak to its thread"
+    reason = "`property/watchdog.rs` needs the state of its thread"
 )]
 
-// A folder imports only those above it in this table, as `tests/all/layers.rs` checks. `paths.rs` exports their modules side by side.
-//
-// | folder | what belongs there |
-// |---|---|
-// | `support` | text and files |
-// | `run` | one run. `run/mod.rs` orders its folders, which describe the run, draw its faults, check it and make it |
-// | `explore` | all orders of events from one state; the debugger uses it |
-// | `view` | a run for people. `view/mod.rs` orders its folders, among them `trace`, `report` and `story_view` |
-// | `find` | many runs, in this order: `counterexample`, `sweep`, `adversary` (episodes), `saved` (failures on changed code), `shrink`, `hunt` |
-// | `property` | property tests |
-pub mod explore;
-mod find;
-#[doc(hidden)]
-pub mod internal;
-mod paths;
 pub mod property;
 mod registered;
-mod run;
-mod support;
-mod view;
+mod subject;
+
+pub use property::{prelude, sweep, sweep_groups};
+#[doc(hidden)]
+pub use registered::defined;
+pub use registered::{registered, registered_with, servable, servable_as};
+pub use subject::{Registry, Subject};
+
+pub use orrery_check as check;
+pub use orrery_explain::events::WorldView;
+pub use orrery_explain::session::Session;
+pub use orrery_run::Runnable;
+pub use orrery_run::protocol::Testable;
+pub use orrery_run::spec::{Case, CaseError, RunOptions};
+pub use orrery_run::verdict::{Report, Verdict};
+pub use orrery_search::explore;
+pub use orrery_sim as sim;
 
 /// Everything that a node needs: `use orrery::node::*`. The derives need `serde` among the crate's dependencies.
 pub mod node {
@@ -50,24 +49,48 @@ pub mod node {
     pub use serde::{Deserialize, Serialize};
 }
 
-pub use paths::*;
+/// The parts of a [`Case`].
+pub mod case {
+    pub use orrery_run::histories::HistoryCheck;
+    pub use orrery_run::spec::{
+        Case, Checks, Clients, Goal, Lasting, Liveness, Narration, StateCheck, Swarm,
+    };
+}
 
-pub use find::subject::{Registry, Subject};
-pub use property::{prelude, sweep, sweep_groups};
-pub use registered::{defined, registered, registered_with, servable, servable_as};
-pub use run::protocol::definition::{Definition, Testable};
-pub use run::runner::Runner;
-pub use run::spec::case::{Case, CaseError};
-pub use run::spec::options::RunOptions;
-pub use run::verdict::report::{Report, Verdict};
-pub use support::atomic_file::write_atomically;
-#[doc(hidden)]
-pub use support::content::digest_of_bytes;
-#[doc(hidden)]
-pub use support::names::constant as intern;
-pub use view::events::marks::{FaultWord, Mark, MarkKind};
-pub use view::events::snapshot::WorldView;
-pub use view::session::Session;
+/// A failing run as people read it.
+pub mod counterexample {
+    pub use orrery_explain::counterexample::{Counterexample, Style};
+}
 
-pub use orrery_check as check;
-pub use orrery_sim as sim;
+/// The types of a node's protocol.
+pub mod definition {
+    pub use orrery_run::protocol::{ConfigOf, OperationOf, Testable};
+}
+
+/// The results of a hunt.
+pub mod hunt {
+    pub use orrery_explain::counterexample::ShrunkFailure;
+    pub use orrery_run::checks::Oracle;
+    pub use orrery_search::hunt::{Coverage, Method, Suspect};
+}
+
+/// The parts of a [`Report`].
+pub mod report {
+    pub use orrery_run::verdict::{
+        Failure, FailureKind, FailureTitle, GoalReport, Measured, Report, Verdict,
+    };
+}
+
+/// What a [`Session`] shows of a run.
+pub mod session {
+    pub use orrery_explain::events::{
+        FlightView, NodeView, OperationView, Row, RowKind, SentRow, WorldView,
+    };
+    pub use orrery_explain::session::{Header, Session, SessionError};
+    pub use orrery_run::notation::{EffectKind, EffectRow, NoteRow};
+}
+
+/// The result of a sweep.
+pub mod sweep {
+    pub use orrery_search::sweep::SweepReport;
+}

@@ -4,21 +4,23 @@ use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 
+use orrery_run::Runnable;
+use orrery_run::histories::model::Judge;
+use orrery_run::protocol::{
+    Codec, Definition, Testable, Transferable, definition, definition_with, erased,
+};
 use orrery_sim::registration::Registration;
 use orrery_sim::{Node, Protocol};
 
-use crate::find::subject::Subject;
-use crate::run::histories::model::Judge;
-use crate::run::protocol::codec::{Codec, Transferable};
-use crate::run::protocol::definition::{Definition, Testable, definition, definition_with, erased};
+use crate::subject::Subject;
 
-/// The protocol registered by `R`, for a [`Registry`](crate::Registry).
+/// The protocol registered by `R`, for a [`Registry`](crate::subject::Registry).
 pub fn registered<R: Registration>() -> Subject {
     defined(definition::<R>())
 }
 
 /// Like [`registered`], with a model of its own for the history of its clients. Scenarios name it as they name those of
-/// [`MODELS`](crate::history::MODELS), and property tests use the same value.
+/// [`MODELS`](orrery_run::histories::MODELS), and property tests use the same value.
 ///
 /// ```text
 /// Cli::new().with(registered_with::<Tickets>(model::own("tickets", Office, input, output)))
@@ -55,5 +57,5 @@ type RecordOf<R> = <<<R as Registration>::Node as Node>::Protocol as Protocol>::
 
 /// The subject of a definition, for everything that runs, shrinks and shows a [`Subject`].
 pub fn defined<N: Testable>(definition: Arc<dyn Definition<N>>) -> Subject {
-    Subject::new(erased(definition))
+    Subject(Runnable::new(erased(definition)))
 }

@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use orrery_harness::Case;
-use orrery_harness::history::Judgement;
-use orrery_harness::host::Observed;
-use orrery_harness::report::{Failure, FailureKind};
 use orrery_maelstrom::numbers;
+use orrery_run::histories::Judgement;
+use orrery_run::protocol::host::Observed;
+use orrery_run::spec::Case;
+use orrery_run::verdict::{Failure, FailureKind};
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::{Arrival, Event};

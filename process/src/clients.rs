@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use orrery_harness::history::Judgement;
-use orrery_harness::report::{Failure, FailureKind};
 use orrery_maelstrom::{Extent, Finding, Moment, Operation, Outcome, Test, numbers};
+use orrery_run::histories::Judgement;
+use orrery_run::verdict::{Failure, FailureKind};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::{Completion, Generator, HistoryKind};
 use orrery_sim::random::Draw;

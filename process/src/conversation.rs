@@ -5,7 +5,7 @@
 //! to the position before it: from where it is, from a save, or from `init`.
 //!
 //! `Replayed` would need a process for each copy, and the explorer keeps thousands of copies. What else programs need
-//! from a run is in the trait `orrery_harness::host::Host`.
+//! from a run is in the trait `orrery_run::protocol::host::Host`.
 
 use std::collections::BTreeMap;
 use std::iter::successors;

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
+use orrery_harness::Subject;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
 use serde::Deserialize;
 
 use crate::libraries::Library;

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
+use orrery_harness::Subject;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
 use orrery_sim::client::HistoryKind;
 use serde_json::Value as Json;
 

@@ -8,7 +8,7 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use orrery_harness::digest_of_bytes;
+use orrery_run::support::digest_of_bytes;
 
 use crate::program::{Command, Program};
 

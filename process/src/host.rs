@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use orrery_harness::definition::erased;
-use orrery_harness::history::Judgement;
-use orrery_harness::host::{Host, Hosting, Observed, Tape};
-use orrery_harness::report::{Failure, FailureKind};
-use orrery_harness::{Case, Definition, Report};
 use orrery_maelstrom::{EVERY_ECHO, Extent};
+use orrery_run::histories::Judgement;
+use orrery_run::protocol::host::{Host, Hosting, Observed, Tape};
+use orrery_run::protocol::{Definition, erased};
+use orrery_run::spec::Case;
+use orrery_run::verdict::{Failure, FailureKind, Report};
 use orrery_sandbox::internal::Stopwatch;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};

@@ -1,8 +1,8 @@
 //! What judges a run of programs, whichever way they run: a workload, the forms of replies, and a checker program.
 
-use orrery_harness::history::Judgement;
-use orrery_harness::host::Observed;
 use orrery_maelstrom::{Extent, Test, is_definite};
+use orrery_run::histories::Judgement;
+use orrery_run::protocol::host::Observed;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::Event;

@@ -93,7 +93,7 @@ pub mod internal {
 }
 
 /// The probe of a run in which a node or the checker used up its time or its memory.
-pub const AT_LIMIT: &str = orrery_harness::host::AT_LIMIT;
+pub const AT_LIMIT: &str = orrery_run::protocol::host::AT_LIMIT;
 
 /// The probe of a run in which machines have sent more messages than they may.
 #[doc(hidden)]

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use orrery_harness::host::OUTPUT;
 use orrery_maelstrom::Services;
+use orrery_run::protocol::host::OUTPUT;
 use orrery_sim::{
     ClientId, Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start,
     Value,

@@ -2,9 +2,8 @@
 
 use std::fmt::Display;
 
-use orrery_harness::Case;
-use orrery_harness::case::StateCheck;
-use orrery_harness::report::{is_same_rule, verbatim};
+use orrery_run::spec::{Case, StateCheck};
+use orrery_run::verdict::{is_same_rule, verbatim};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::election::{Elections, Rival};
 use orrery_sim::groups::Groups;

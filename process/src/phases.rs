@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use orrery_harness::Case;
 use orrery_maelstrom::Test;
+use orrery_run::spec::Case;
 use orrery_sim::groups::Groups;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use orrery_harness::definition::erased;
-use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
+use orrery_harness::{Registry, Subject};
+use orrery_run::protocol::erased;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
 use orrery_sandbox::internal::Stopwatch;
 use orrery_sim::context::Effect;
 use orrery_sim::ledger::Family;
@@ -132,7 +134,7 @@ impl Pool {
 
     fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {
         let registry = self.add_to(Registry::default());
-        let definition = registry.get(&case.protocol).map(Subject::shared_definition);
+        let definition = registry.get(&case.protocol).map(|subject| subject.shared_definition());
         let definition = definition.unwrap_or_else(|| erased(Arc::<Processes>::clone(&self.0)));
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
         runner.trace();

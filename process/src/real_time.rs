@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use orrery_harness::host::Outside;
+use orrery_run::protocol::host::Outside;
 use orrery_sandbox::{Instant, Process, Silence, wait_for_any};
 use orrery_sim::erased::{AnyNode, AnyTimer};
 use orrery_sim::{NodeId, SimTime, World};

@@ -7,9 +7,11 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use orrery_harness::internal::write_file;
-use orrery_harness::report::{Failure, FailureKind};
-use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
+use orrery_harness::Subject;
+use orrery_run::files::write_file;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::verdict::{Failure, FailureKind};
 use orrery_sim::groups::Groups;
 use orrery_sim::{NodeId, SimTime};
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! Finds a program that hangs in real time. It may ignore a request, so silence violates no rule. But a run in which a node
 //! has stopped working must not pass.
 
-use orrery_harness::host::Observed;
+use orrery_run::protocol::host::Observed;
 use orrery_sim::World;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::Runner;
+use orrery_run::runner::Runner;
 use orrery_sim::erased::{AnyMessage, AnyNode};
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Duration, Node, NodeId, World};

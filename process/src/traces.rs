@@ -1,6 +1,6 @@
 //! Quotes stack traces, without what differs between two processes.
 
-use orrery_harness::traceback::{self, exception};
+use orrery_run::text::traceback::{self, exception};
 
 /// The lines of standard error that a verdict quotes if they have no trace.
 const QUOTED: usize = 12;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::Runner;
 use orrery_maelstrom::Outcome;
+use orrery_run::runner::Runner;
 use orrery_sim::context::Effect;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::journal::Change;

@@ -1,6 +1,6 @@
 //! The messages and records of programs on real sockets and disks. They keep the text that the program wrote.
 
-use orrery_harness::definition::Codec;
+use orrery_run::protocol::Codec;
 use orrery_sim::ClientId;
 use serde::{Deserialize, Serialize};
 

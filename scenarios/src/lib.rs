@@ -59,7 +59,7 @@ pub use tools::worlds::Worlds;
 pub use tools::written::{WriteError, write_case};
 
 pub use orrery_harness as harness;
-pub use orrery_harness::text::shell_word;
+pub use orrery_run::text::shell_word;
 
 #[cfg(feature = "builtin")]
 pub use orrery_registry::{bug_files, registry};

@@ -17,7 +17,7 @@ fn end_as_unknown_without_memory() {
     use std::sync::Arc;
 
     const UNKNOWN: i32 = 3;
-    if orrery_harness::internal::address_limit().is_some() {
+    if orrery_run::support::address_limit().is_some() {
         let always = Arc::new(true.into());
         let signal = signal_hook::consts::SIGABRT;
         // If the system refuses the handler, the abort remains.

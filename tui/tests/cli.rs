@@ -206,7 +206,7 @@ fn a_recorded_run_is_told_as_any_other() {
 
 /// A recording of `ping/hello` whose case does not follow from its scenario.
 fn forged(name: &str, change: impl Fn(&mut orrery_harness::Case)) -> String {
-    use orrery_harness::recording::{Source, write};
+    use orrery_explain::recording::{Source, write};
     let registry = orrery_scenarios::registry();
     let scenario = orrery_scenarios::Catalogue::builtin().load("ping/hello").unwrap();
     let mut case = scenario.case(&registry, None, &[], &[]).unwrap();
@@ -235,7 +235,7 @@ fn a_run_that_differs_from_its_recording_is_shown_side_by_side() {
 
 #[test]
 fn a_recording_by_another_release_says_so_where_it_differs() {
-    use orrery_harness::recording::{Line, Part, Source, write};
+    use orrery_explain::recording::{Line, Part, Source, write};
     let registry = orrery_scenarios::registry();
     let scenario = orrery_scenarios::Catalogue::builtin().load("ping/hello").unwrap();
     let case = scenario.case(&registry, None, &[], &[]).unwrap();
@@ -250,7 +250,7 @@ fn a_recording_by_another_release_says_so_where_it_differs() {
         let mut checksum = orrery_sim::Digest::default();
         let lines = subject.record(&case, &source).unwrap().map(|Line { part, mut text }| {
             if part == Part::Header {
-                let engine = orrery_harness::recording::engine();
+                let engine = orrery_explain::recording::engine();
                 text = text.replace(&format!("\"{engine}\""), "\"0.0.7+rng0\"");
             }
             if part == of_part {

@@ -5,7 +5,7 @@ use std::path::Path;
 use clap::builder::PossibleValue;
 use clap::error::ErrorKind;
 use clap::{Arg, Command};
-use orrery::internal::cli::grammar;
+use orrery_cli::grammar;
 
 use crate::support::{err, scratch};
 

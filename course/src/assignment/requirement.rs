@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Verdict;
-use orrery_harness::hunt::Method;
 use orrery_harness::sim::{Millionths, Predicate};
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::Override;
+use orrery_search::hunt::Method;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 

@@ -4,9 +4,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use orrery_harness::{Case, Registry, Subject};
+use orrery_harness::{Registry, Subject};
 use orrery_process::internal::{time_checkers, time_nodes};
 use orrery_process::{Pool, traces};
+use orrery_run::spec::Case;
 use orrery_scenarios::internal::for_assignment;
 use orrery_scenarios::{Override, Scenario, Token};
 

@@ -1,8 +1,8 @@
 //! Remarks on a tuple or a numeric key that a Python node sends, unless its code converts that back.
 
-use orrery_harness::Case;
 use orrery_process::conversions::{self, Conversion};
 use orrery_process::libraries::Library;
+use orrery_run::spec::Case;
 
 use super::bench::Bench;
 use crate::Error;

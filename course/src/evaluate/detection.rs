@@ -1,6 +1,6 @@
 //! Judges a student's checker by the wrong nodes that it detects.
 
-use orrery_harness::report::FailureKind;
+use orrery_run::verdict::FailureKind;
 use orrery_scenarios::Scenario;
 
 use super::bench::Bench;

@@ -1,12 +1,12 @@
 //! Tells why a run of a student's server has not passed, whether it has failed or has no verdict.
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::report::{self, verbatim};
+use orrery_explain::counterexample::Counterexample;
 use orrery_harness::sim::EventTime;
 use orrery_harness::sim::groups::Groups;
-use orrery_harness::{Case, Report, Verdict};
 use orrery_process::is_breach;
 use orrery_process::symptoms::Symptoms;
+use orrery_run::spec::Case;
+use orrery_run::verdict::{self, Report, Verdict, is_output, verbatim};
 
 use super::bench::Bench;
 use super::exceptions;
@@ -41,7 +41,7 @@ impl Diagnosis {
         report: &Report,
         failure: &Failure,
     ) -> Result<Self, Error> {
-        let is_goal = report.violation.as_ref().is_some_and(report::Failure::is_goal);
+        let is_goal = report.violation.as_ref().is_some_and(verdict::Failure::is_goal);
         let is_crash = failure.rule.as_deref().is_some_and(is_breach);
         let lacks_progress = is_goal || report.verdict != Verdict::Fail;
         // A run that was cut short has had no time for its requests.
@@ -87,7 +87,7 @@ impl Diagnosis {
         report: &Report,
     ) -> Result<Counterexample, Error> {
         let named = report.with_names(&bench.subject(case).groups(case));
-        let verdict = named.violation.as_ref().map_or(&[][..], report::Failure::plain_facts);
+        let verdict = named.violation.as_ref().map_or(&[][..], verdict::Failure::plain_facts);
         let central = if self.is_goal { FACTS_OF_GOAL } else { 1 };
         let facts = self.around(verdict, central);
         Ok(Counterexample::around(bench.subject(case), case, report, &self.events(), &facts)?)
@@ -107,7 +107,7 @@ impl Diagnosis {
         facts.extend(self.symptoms.flood.clone());
         let Some(raised) = &self.raised else { return facts };
         if raised.facts.len() > 1 && quotes(&facts, &raised.message) {
-            facts.retain(|fact| !report::is_output(fact));
+            facts.retain(|fact| !is_output(fact));
         }
         // A peer that is down hardly explains a wrong result.
         if raised.is_of_network && !self.lacks_progress && !self.is_crash {
@@ -120,7 +120,7 @@ impl Diagnosis {
 
 fn quotes(facts: &[String], message: &str) -> bool {
     let message = orrery_process::traces::stable(message);
-    facts.iter().any(|fact| report::is_output(fact) && fact.contains(&message))
+    facts.iter().any(|fact| is_output(fact) && fact.contains(&message))
 }
 
 /// The exception that most likely shows the mistake: the one that has ended a program with the facts of this `crash`, or else the first.

@@ -2,7 +2,7 @@
 //!
 //! An assignment with its own command has no known language, so the form of each line decides.
 
-use orrery_harness::traceback::Frame;
+use orrery_run::text::traceback::Frame;
 
 use crate::files::{self, Files};
 

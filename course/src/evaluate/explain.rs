@@ -5,16 +5,15 @@
 
 use std::time::Duration;
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::hunt::Found;
-use orrery_harness::report::place_of_call;
-use orrery_harness::report::{self, FailureKind};
-use orrery_harness::shrink::{self, Knowledge, ShrinkOptions};
-use orrery_harness::{Case, Report, Verdict};
+use orrery_explain::counterexample::{Counterexample, ShrunkFailure};
 use orrery_process::traffic::Input;
 use orrery_process::{FLOODED, is_breach};
+use orrery_run::spec::Case;
+use orrery_run::verdict::{self, FailureKind, Report, Verdict, place_of_call};
 use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
+use orrery_search::hunt::Found;
+use orrery_search::shrink::{self, Knowledge, ShrinkOptions};
 
 use super::bench::Bench;
 use super::diagnosis::Diagnosis;
@@ -219,7 +218,7 @@ fn complete_for_machines(
     }
     // A run can pass by itself, while no run of its scenario has checked a property.
     if report.violation.is_none() {
-        let mut doubt = report::Failure::new(
+        let mut doubt = verdict::Failure::new(
             FailureKind::Undecided,
             "no verdict",
             "unknown never counts as pass",
@@ -306,7 +305,8 @@ fn smallest(
         .is_some_and(|it| judges_any_run(bench, requirement, &case, &it.rule));
     let shrunk = match origin {
         Origin::Hunt(found) if bench.options.shrink > 0 => {
-            let finding = found.shrink_with(subject, knowledge, &is_due).ok();
+            let smallest = found.shrink(subject, knowledge, &is_due);
+            let finding = smallest.and_then(|it| ShrunkFailure::of_smallest(subject, it)).ok();
             finding.map(|it| (it.case, it.report, String::from(super::hunt::ORIGIN)))
         }
         Origin::Run if runs > 0 && (report.sim_ns > 0 || !case.interventions.is_empty()) => {

@@ -1,8 +1,9 @@
 //! Explores the first scenario of a requirement.
 
-use orrery_harness::explore::{ExploreOptions, Faults, explore_steps};
-use orrery_harness::{Case, Report};
+use orrery_run::spec::Case;
+use orrery_run::verdict::Report;
 use orrery_scenarios::PlanFile;
+use orrery_search::explore::{ExploreOptions, Faults, explore_steps};
 
 use super::bench::{Bench, Recipe};
 use super::explain::{self, Lost, Origin};

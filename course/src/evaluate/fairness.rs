@@ -1,6 +1,8 @@
 //! A right solution must pass the run that is shown for a wrong one.
 
-use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_harness::Registry;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::Scenario;
 
 use super::bench::{Bench, Recipe};

@@ -3,7 +3,8 @@
 
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Found, Method, Oracle, Search};
+use orrery_run::checks::Oracle;
+use orrery_search::hunt::{Found, Method, Search};
 
 use super::bench::{Bench, Recipe};
 use super::explain::{self, Lost, Origin};

@@ -23,9 +23,9 @@ mod trials;
 use std::num::NonZero;
 
 use orrery_harness::Registry;
-use orrery_harness::sweep::PlannedFault;
 use orrery_process::Pool;
 use orrery_scenarios::Override;
+use orrery_search::sweep::PlannedFault;
 
 use crate::assignment::Answer;
 use crate::files::Scratch;

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use orrery_harness::Registry;
 use orrery_harness::sim::{Duration, SimTime};
-use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_process::internal::exchanges;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Verdict;
 use serde_json::Value as Json;
 
 use super::bench::Bench;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Case;
+use orrery_run::spec::Case;
 
 use super::bench::{Bench, Recipe};
 use super::trials::Trial;

@@ -1,7 +1,7 @@
 //! Replays the run that failed in a working folder last time. After an edit, the seeds may miss a bug that is still there.
 
-use orrery_harness::report::FailureKind;
-use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::{FailureKind, Verdict};
 use orrery_scenarios::{Scenario, read_text};
 
 use super::bench::{Bench, Recipe};

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 
-use orrery_harness::properties::Checklist;
-use orrery_harness::sweep::PlannedFault;
-use orrery_harness::{Case, CaseError, Report, Verdict};
+use orrery_run::checks::Checklist;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::verdict::{Report, Verdict};
+use orrery_search::sweep::PlannedFault;
 
 use crate::Assignment;
 use crate::assignment::Kind;

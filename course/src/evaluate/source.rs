@@ -67,7 +67,7 @@ impl Source {
 
     /// Adds the code to a fact such as `at node.py:7, in on_timer`.
     pub(super) fn with_code(&self, fact: &str) -> String {
-        let place = orrery_harness::report::place_of_call(fact);
+        let place = orrery_run::verdict::place_of_call(fact);
         match self.lines.iter().find(|(known, _)| Some(known.as_str()) == place) {
             Some((_, code)) => format!("{fact}: {}", &code[..code.floor_char_boundary(QUOTED)]),
             None => fact.into(),

@@ -1,7 +1,8 @@
 //! Judges a run that a student submits. The student chooses the seed and the interventions, and nothing else.
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::internal::for_assignment;
 use orrery_scenarios::lesson::{Attempt, Conditions};
 use orrery_scenarios::{PlanFile, Scenario, Token};

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::internal::try_seeds;
-use orrery_harness::properties::{Checklist, PropertyKind, PropertyStatus};
-use orrery_harness::report::FailureKind;
-use orrery_harness::sweep::{PlannedFault, run_with_faults};
-use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
 use orrery_process::{AT_LIMIT, FLOODED, is_breach};
+use orrery_run::checks::Checklist;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::verdict::{FailureKind, PropertyKind, PropertyStatus, Report, Verdict};
 use orrery_scenarios::Scenario;
+use orrery_search::seeds::try_seeds;
+use orrery_search::sweep::{PlannedFault, run_with_faults};
 
 use super::bench::{Bench, Recipe};
 use super::shared_runs::Run;

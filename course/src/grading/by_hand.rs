@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use orrery_harness::sim::Millionths;
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
 use orrery_scenarios::did_you_mean;
 
 use super::decisions::is_blank;

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 use std::ops::Range;
 
-use orrery_harness::text::{one_line, shown};
 use orrery_process::libraries::PYTHON_FILES;
+use orrery_run::text::{one_line, shown};
 
 use super::Graded;
 use crate::assignment::SOLUTIONS;

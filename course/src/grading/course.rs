@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::NewFiles;
 use orrery_harness::sim::Duration;
+use orrery_run::files::NewFiles;
 use orrery_scenarios::{ScenarioErrors, read_text};
 use serde::Deserialize;
 use toml::Spanned;

@@ -1,7 +1,7 @@
 //! Marks that the lecturer has entered or withheld, and excused students. All take the place of a test's result.
 
 use orrery_harness::sim::Millionths;
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
 
 use super::Unit;
 use super::by_hand::is_signed;

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery_harness::Registry;
-use orrery_harness::internal::check_writable;
+use orrery_run::files::check_writable;
 
 use super::copies::{self, Resemblance};
 use super::formats::folder_of_marks;

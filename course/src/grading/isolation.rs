@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::text::shell_path;
+use orrery_run::text::shell_path;
 use orrery_scenarios::Override;
 
 use crate::assignment::Answer;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use orrery_harness::sim::Duration;
-use orrery_harness::text::shell_word;
+use orrery_run::text::shell_word;
 
 use super::Course;
 use crate::assignment::{HIDDEN, MANIFEST, RUNNING};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
 
 use super::by_hand::{self, ByHand};
 use super::decisions::{self, Decision, is_blank};

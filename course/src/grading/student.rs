@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::text::is_hidden;
+use orrery_run::text::is_hidden;
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 

@@ -1,6 +1,6 @@
 //! Due dates, and submission times. Grading never reads the clock.
 
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
 use serde::Deserialize;
 use toml::value::{Datetime, Offset};
 

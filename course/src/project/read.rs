@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
 
-use orrery_harness::text::shell_word;
+use orrery_run::text::shell_word;
 
 use super::{ELF, keep_folder, name_of};
 use crate::Assignment;

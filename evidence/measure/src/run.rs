@@ -1,8 +1,10 @@
 //! Finds the run that a name or a token means.
 
-use orrery_harness::shrink::{self, ShrinkOptions, Shrunk};
-use orrery_harness::{Case, Registry, Report, RunOptions, Subject};
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Report;
 use orrery_scenarios::{Catalogue, Override, Scenario, Token};
+use orrery_search::shrink::{self, ShrinkOptions, Shrunk};
 
 use crate::Result;
 

@@ -25,7 +25,8 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::builder::PossibleValuesParser;
 
-use orrery_harness::{Case, Registry, RunOptions, registered};
+use orrery_harness::{Registry, registered};
+use orrery_run::spec::{Case, RunOptions};
 use orrery_sim::Digest;
 
 use protocols::{commit::Commit, multi_paxos::MultiPaxos, paxos::Paxos, raft::Raft, swim::Swim};

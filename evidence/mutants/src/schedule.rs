@@ -4,7 +4,9 @@ use std::error::Error;
 use std::fs;
 use std::path::Path;
 
-use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_harness::Registry;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::{Override, Scenario};
 
 /// A scenario, or one part of a comparison.

@@ -2,7 +2,9 @@
 
 use rayon::prelude::*;
 
-use orrery_harness::{Case, CaseError, Registry, Report, RunOptions, Verdict};
+use orrery_harness::Registry;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::verdict::{Report, Verdict};
 
 use crate::switch;
 

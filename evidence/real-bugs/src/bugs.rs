@@ -29,7 +29,7 @@ pub fn real_bug(name: &str) -> bool {
 "#;
 
 /// The file that gets the switch for assertions, at the start of a function that each run calls before its first event.
-const RUNNER: &str = "harness/src/run/runner/assertions.rs";
+const RUNNER: &str = "harness/run/src/runner/assertions.rs";
 const REVIEW: &str = "fn review_assertions(&mut self) {";
 /// It also removes the assertions that a scenario names.
 const ASSERTIONS_SWITCH: &str = r#"

@@ -41,8 +41,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::{fmt, io};
 
-use orrery_harness::Testable;
-use orrery_harness::definition::Codec;
+use orrery_run::protocol::{Codec, Testable};
 use orrery_sim::erased::{AnyConfig, AnyData};
 use orrery_sim::{Bugs, NodeId, Protocol, Topology};
 use serde::de::DeserializeOwned;

@@ -7,7 +7,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
 
-use orrery_harness::{Case, Definition, RunOptions, Runner, Verdict};
+use orrery_run::protocol::Definition;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Verdict;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::real::{Input, Origin};
 use orrery_sim::{Duration, NodeId, SimTime};

@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use orrery_harness::definition::Codec;
+use orrery_run::protocol::Codec;
 use orrery_sim::real::Origin;
 use orrery_sim::{Ending, NodeId};
 

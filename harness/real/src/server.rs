@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
-use orrery_harness::host::Host;
+use orrery_run::protocol::host::Host;
 use orrery_sim::alone::{Environment, Outside};
 use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Change;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use orrery_harness::definition::Codec;
-use orrery_harness::{Case, Definition};
+use orrery_run::protocol::{Codec, Definition};
+use orrery_run::spec::Case;
 use orrery_sim::erased::{AnyConfig, AnyData};
 use orrery_sim::real::fingerprint;
 use orrery_sim::{Bugs, Disk, Links, SimTime, TiePolicy, Topology};

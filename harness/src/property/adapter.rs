@@ -3,20 +3,18 @@
 use std::ops::Range;
 use std::thread::ThreadId;
 
+use orrery_explain::counterexample::Style;
+use orrery_run::checks::stuck;
+use orrery_run::protocol::{Definition, kernel};
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::text::{hanging, one_line};
+use orrery_search::sweep::SweepReport;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Node, NodeId};
 
-use crate::find::counterexample::Style;
-use crate::find::subject::Subject;
-use crate::find::sweep::SweepReport;
-use crate::run::checks::stuck;
-use crate::run::protocol::definition::Definition;
-use crate::run::protocol::kernel;
-use crate::run::runner::Runner;
-use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::support::text::one_line;
-use crate::support::wrap::hanging;
+use crate::subject::Subject;
 
 /// How many of the lines that nodes printed a test without any success shows.
 const PRINTED_LINES: usize = 5;

@@ -4,10 +4,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
+use orrery_run::protocol::{OperationOf, Testable};
 use orrery_sim::Duration;
 
 use super::PropertyTest;
-use crate::run::protocol::definition::{OperationOf, Testable};
 
 impl<N: Testable> PropertyTest<N> {
     /// Lists administrative requests, such as a change of members, a transfer or a snapshot. Runs and hunts draw them like faults,

@@ -3,15 +3,15 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use orrery_run::protocol::{NodeKind, Testable};
+use orrery_run::spec::{Case, Goal};
 use orrery_sim::ledger::Family;
 use orrery_sim::{Duration, Links, Order, SimTime};
 
 use super::PropertyTest;
 use super::claims::Claims;
-use crate::find::subject::Subject;
 use crate::registered::defined;
-use crate::run::protocol::definition::{NodeKind, Testable};
-use crate::run::spec::case::{Case, Goal};
+use crate::subject::Subject;
 
 /// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 pub(super) const EVENTS: u64 = 1_000_000;
@@ -72,7 +72,7 @@ impl<N: Testable> PropertyTest<N> {
     /// Panics if the [outages](Self::outages) do not fit into the time of the faults, or if the groups are wrong.
     pub fn built(self) -> (Subject, Case) {
         let (claims, case) = self.into_parts();
-        (defined(Arc::new(Arc::new(claims))), case)
+        (defined(Arc::new(claims)), case)
     }
 
     /// Like [`built`](Self::built), as a protocol with this name for a command line.
@@ -86,7 +86,7 @@ impl<N: Testable> PropertyTest<N> {
         }
         claims.name = name;
         claims.offered = Some(case.clone());
-        let subject = defined(Arc::new(Arc::new(claims)));
+        let subject = defined(Arc::new(claims));
         (subject, Case { protocol: name.into(), ..case })
     }
 

@@ -9,6 +9,13 @@ use proptest::strategy::{Strategy, ValueTree as _};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use serde_json::Value as Json;
 
+use orrery_run::checks::Scoped;
+use orrery_run::histories::model::Judge;
+use orrery_run::histories::{Judgement, MODELS, Reads};
+use orrery_run::protocol::{
+    ConfigOf, Definition, NodeKind, OperationOf, TestSettings, Testable, Watch, read_operation,
+};
+use orrery_run::spec::{Case, Stated};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{AnyConfig, AnyNode, MemberType};
@@ -21,16 +28,6 @@ use super::faults::{self, Faults};
 use super::groups::Design;
 use super::monitors::{ClaimWatch, Holds, Watched};
 use super::watchdog::Watchdog;
-use crate::run::checks::state_checks::scoped::Scoped;
-use crate::run::histories::history::{Judgement, MODELS};
-use crate::run::histories::model::Judge;
-use crate::run::histories::reads::Reads;
-use crate::run::protocol::definition::{
-    self, ConfigOf, Definition, NodeKind, OperationOf, Testable, Watch,
-};
-use crate::run::protocol::test_settings::TestSettings;
-use crate::run::spec::case::Case;
-use crate::run::spec::settings::Stated;
 
 /// Draws a part of a case.
 pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
@@ -140,22 +137,20 @@ pub(super) const fn any_workload() -> Workload {
     Workload { keys: 1, mix: BTreeMap::new() }
 }
 
-impl<N: Testable> Definition<N> for Arc<Claims<N>> {
+impl<N: Testable> Definition<N> for Claims<N> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
         let mut parameters = parameters.as_object().cloned().unwrap_or_default();
-        let mut claims = Self::clone(self);
+        let mut claims = self.clone();
         if let Some(draw_config) = &self.draw_config
             && let Some(seed) = parameters.remove(CONFIG_SEED)
         {
             parameters.remove(CONFIG);
             let seed = seed.as_u64().ok_or(format!("`{CONFIG_SEED}` is a whole number"))?;
             let stream = StreamId::new(Domain::Config, STREAMS, 0);
-            let claims = Self::make_mut(&mut claims);
             claims.config = draw_config(&mut Randomness::new(seed).at(stream, 0));
             claims.config_seed = Some(seed);
         }
         if !self.design.is_empty() {
-            let claims = Self::make_mut(&mut claims);
             claims.design = self.design.with_counts(&parameters.into())?;
             claims.kind = self.kind.clone().with_groups(claims.design.groups(&self.faults));
         } else if self.offered.is_some() && !parameters.is_empty() {
@@ -211,7 +206,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         Box::new(monitors.into_iter().collect::<Monitors<N>>())
     }
     fn operation(&self, written: &Json) -> Result<OperationOf<N>, String> {
-        definition::read(written).or_else(|error| {
+        read_operation(written).or_else(|error| {
             // TOML has no null, so a file may have an operation as JSON in a string.
             written.as_str().and_then(|text| serde_json::from_str(text).ok()).ok_or(error)
         })

@@ -1,16 +1,18 @@
 //! Model-checks a property test.
 
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::verdict::Verdict;
+use orrery_search::explore::{self, Counterexample, Exploration, ExploreOptions, Explored, Faults};
+use orrery_search::shrink::Deadline;
+use orrery_sim::internal::counted;
+use orrery_sim::text::joined;
+
 use super::PropertyTest;
 use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::Settings;
-use crate::explore::{self, Counterexample, Exploration, ExploreOptions, Explored, Faults};
-use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::report::Verdict;
-use crate::view::events::words::{counted, joined};
+use crate::subject::Subject;
 
 /// The default number of operations: a write, and a read that can miss it.
 const OPERATIONS: usize = 2;

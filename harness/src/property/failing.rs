@@ -2,17 +2,16 @@
 
 use std::fmt;
 
+use orrery_explain::counterexample::{Counterexample, Style, summary};
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::text::hanging;
+use orrery_run::verdict::{Failure, Report, Verdict, unmarked_verdict};
+use orrery_search::shrink::{ShrinkOptions, Size, shrink_until};
 use orrery_sim::groups::Groups;
 
 use super::settings::variable;
 use super::watchdog;
-use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
-use crate::find::hunt::ShrunkFailure;
-use crate::find::shrink::{ShrinkOptions, Size, shrink_until};
-use crate::find::subject::Subject;
-use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::report::{Failure, Report, Verdict};
-use crate::support::wrap::hanging;
+use crate::subject::Subject;
 
 /// The number of hexadecimal digits of a run's digest in a token.
 const TOKEN_DIGITS: usize = 8;
@@ -100,26 +99,11 @@ impl Failing {
     }
 }
 
-impl ShrunkFailure {
-    /// What failed, in one line.
-    pub fn summary(&self) -> String {
-        summary(self.counterexample().report())
-    }
-}
-
 /// The token of the run of `case`.
 pub(super) fn token(case: &Case, report: &Report) -> String {
     let name = if case.scenario.is_empty() { String::new() } else { format!("{}@", case.scenario) };
     let digits = report.digest.get(..TOKEN_DIGITS).unwrap_or(&report.digest);
     format!("{name}{}~{digits}", case.seed)
-}
-
-/// What failed in a run, in one line.
-pub(super) fn summary(report: &Report) -> String {
-    let violation = report.violation.as_ref();
-    let broken = violation.map_or_else(|| report.verdict.to_string(), Failure::headline);
-    let fact = violation.and_then(Failure::summary_fact);
-    fact.map_or(broken.clone(), |fact| format!("{broken}: {fact}"))
 }
 
 /// The message of a failed test. `origin` says how the run was found.
@@ -143,7 +127,7 @@ fn framed(
     body: &dyn fmt::Display,
 ) -> String {
     let mut text = format!("{}\n\n{}\n\n{body}", summary(report), wrapped(origin));
-    let outside = crate::run::faults::swarm::outside(case);
+    let outside = orrery_run::faults::swarm::outside(case);
     if report.violation.as_ref().is_some_and(Failure::is_goal) && !outside.is_empty() {
         let names: Vec<String> = outside.iter().map(|id| groups.name_of(*id)).collect();
         text.push_str("\n  - outside of the healed core, and hidden from the property: ");

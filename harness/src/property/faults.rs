@@ -1,10 +1,9 @@
 //! The faults that a protocol claims to tolerate.
 
+use orrery_run::spec::Swarm;
 use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Duration, Probability, SimTime};
-
-use crate::run::spec::case::Swarm;
 
 pub use orrery_sim::ledger::Group;
 

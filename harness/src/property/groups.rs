@@ -7,6 +7,7 @@ use std::ops::Range;
 use serde::de::DeserializeOwned;
 use serde_json::{Value as Json, json};
 
+use orrery_run::protocol::Testable;
 use orrery_sim::erased::MemberType;
 use orrery_sim::groups::{Groups, NodeGroup};
 use orrery_sim::registration::FaultModel;
@@ -14,7 +15,6 @@ use orrery_sim::{Member, NodeId, Protocol};
 
 use super::faults::Faults;
 use super::{PropertyTest, sweep};
-use crate::run::protocol::definition::Testable;
 
 /// The most nodes that `parameters` may give to a group.
 const MAX_COUNT: u64 = 10_000;

@@ -2,19 +2,20 @@
 
 use std::ops::ControlFlow;
 
+use orrery_explain::counterexample::{ShrunkFailure, suspect_lines};
+use orrery_explain::searches;
+use orrery_run::protocol::Definition;
+use orrery_run::spec::{Case, CaseError, Stated};
+use orrery_run::verdict::PropertyKind;
+use orrery_search::hunt::{Coverage, Found, Search, Survey, Violated, is_still_growing};
+use orrery_search::shrink::{Deadline, Stop};
+use orrery_sim::internal::counted;
+
 use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, adapter};
-use crate::find::hunt::coverage::is_still_growing;
-use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
-use crate::find::shrink::{Deadline, Stop};
-use crate::find::subject::Subject;
-use crate::run::protocol::definition::Definition;
-use crate::run::spec::case::{Case, CaseError};
-use crate::run::spec::settings::Stated;
-use crate::run::verdict::properties::PropertyKind;
-use crate::view::events::words::counted;
+use crate::subject::Subject;
 
 /// The most ordinary runs that follow a hunt which has not checked every property.
 const FURTHER_RUNS: u64 = 100;
@@ -99,8 +100,7 @@ fn shrink_and_save(
     events: u64,
     again: &str,
 ) -> Result<(String, Option<Stop>), CaseError> {
-    let broken =
-        found.failure().map(crate::run::verdict::report::Failure::headline).unwrap_or_default();
+    let broken = found.failure().map(orrery_run::verdict::Failure::headline).unwrap_or_default();
     tell(&format!(
         "{}: the hunt fails: {broken}\n  looking for the smallest run that fails this way",
         name_of(test.case)
@@ -146,9 +146,9 @@ fn tell_coverage(
     }
     let lists_all = variable("ORRERY_ALL_SUSPECTS").is_some_and(|value| value != "0");
     for suspect in coverage.suspects().filter(|it| lists_all || !it.is_common()) {
-        let example = suspect.example(subject, &|_| Ok(case.clone()))?;
+        let example = ShrunkFailure::of_suspect(subject, suspect, &|_| Ok(case.clone()))?;
         let kind = suspect.kind();
-        let lines = suspect.lines(example.as_ref()).join("\n");
+        let lines = suspect_lines(suspect, example.as_ref()).join("\n");
         let lines = definition.groups().with_names(&lines);
         tell(&format!(
             "{name}: suspect {kind}; no harm followed\n{lines}\n  if the protocol intends this, add `.harmless({kind:?})`"
@@ -178,7 +178,7 @@ fn summary(coverage: &Coverage) -> String {
     format!(
         "no violation in {}; {steps}\n  {}",
         counted(coverage.events(), "event"),
-        coverage.reach()
+        searches::reach(coverage)
     )
 }
 
@@ -249,14 +249,14 @@ pub(super) fn find(
     (events, seed): (u64, u64),
     sometimes: Sometimes,
     adapter: Option<Adapter>,
-) -> Result<Option<crate::find::hunt::ShrunkFailure>, CaseError> {
+) -> Result<Option<ShrunkFailure>, CaseError> {
     let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     let search = Search::new(definition, &worlds).survey(Survey::of_case(case, seed));
     let (coverage, found) =
         search.seed(seed).events(events).run(&mut |_| ControlFlow::Continue(()))?;
     if let Some(found) = found {
-        return found.shrink(subject).map(Some);
+        return ShrunkFailure::of(subject, found, &|| false).map(Some);
     }
     let settings = Settings::read().map_err(CaseError)?;
     let test = Test { subject, case, settings, viewer: None, adapter, store: None };

@@ -1,8 +1,9 @@
 //! The invariants of the papers on replication, each in one line. They name fields, and skip a node that lacks them.
 
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{LogFields, StateCheck};
+
 use super::PropertyTest;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{LogFields, StateCheck};
 
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that no two nodes have this [role](orrery_sim::Node::role) in the same [epoch](orrery_sim::Node::epoch), even at

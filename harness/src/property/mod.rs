@@ -17,7 +17,7 @@
 //! | let `proptest!` draw and shrink such a script | [`strategies::steps`] |
 //!
 //! [proptest](https://docs.rs/proptest) generates operations, links, clocks and plans, and keeps the seeds that failed.
-//! Failing runs are shrunk by [`shrink`](crate::shrink) instead, which knows the structure of a run.
+//! Failing runs are shrunk by [`shrink`](orrery_search::shrink) instead, which knows the structure of a run.
 
 pub mod faults;
 pub mod strategies;
@@ -34,6 +34,7 @@ mod hunt;
 mod invariants;
 mod kept;
 mod monitors;
+mod profile;
 mod progress;
 mod properties;
 mod run;
@@ -51,21 +52,22 @@ use std::ops::Range;
 use std::panic::Location;
 use std::sync::Arc;
 
+use orrery_explain::counterexample::ShrunkFailure;
+use orrery_explain::session::Session;
+use orrery_run::protocol::{ConfigOf, Testable};
+use orrery_run::spec::{Case, CaseError, Checks, Clients};
+use orrery_run::verdict::Verdict;
+use orrery_search::hunt::Coverage;
+use orrery_search::sweep::SweepReport;
 use orrery_sim::{Duration, SimTime};
 
-use crate::find::hunt::{Coverage, ShrunkFailure};
-use crate::find::subject::Subject;
-use crate::find::sweep::SweepReport;
-use crate::run::protocol::definition::{ConfigOf, Testable};
-use crate::run::spec::case::{Case, CaseError, Checks, Clients};
-use crate::run::verdict::report::Verdict;
-use crate::view::session::Session;
+use crate::subject::Subject;
 
-pub use crate::run::histories::model;
-#[doc(hidden)]
-pub use crate::run::protocol::kernel;
 use claims::Claims;
 use hunt::Sometimes;
+pub use orrery_run::histories::model;
+#[doc(hidden)]
+pub use orrery_run::protocol::kernel;
 use watchdog::Watchdog;
 
 #[doc(hidden)]
@@ -74,6 +76,8 @@ pub use explore::Bounds;
 pub use failing::Failing;
 pub use groups::sweep_groups;
 pub use handle::{NoOutput, NodeSelector, TestRun};
+#[doc(hidden)]
+pub use saved::case_for_test;
 pub use seen::{Answered, Answers, Held, Seen};
 
 /// Everything that a property test needs apart from its own protocol.
@@ -81,8 +85,8 @@ pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
     pub use super::{NoOutput, NodeSelector, TestRun};
-    pub use crate::run::protocol::upgrade::Versioned;
-    pub use crate::run::spec::case::LogFields;
+    pub use orrery_run::protocol::Versioned;
+    pub use orrery_run::spec::LogFields;
     pub use orrery_sim::Member;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof, proptest};
 
@@ -262,7 +266,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Tests the design: it makes whole runs under random faults, and lets an [adversary](crate::hunt) search. The faults follow the nodes'
+    /// Tests the design: it makes whole runs under random faults, and lets an [adversary](orrery_search::hunt) search. The faults follow the nodes'
     /// timeouts and meet their requests, so they need no settings. It ends with two lines on how far it has reached.
     ///
     /// The budget is two million events, and 200,000 for services. `ORRERY_HUNT=100_000_000` raises it, and `ORRERY_SEED` selects another
@@ -346,6 +350,7 @@ impl<N: Testable> PropertyTest<N> {
 
     #[track_caller]
     fn search(self, events: u64, sometimes: Sometimes) -> Coverage {
+        profile::tell_missing_lines();
         let keeps_going = self.keeps_going;
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
         match self.with_random_faults(None, move |subject, case| {

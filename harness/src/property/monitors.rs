@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_run::protocol::{Testable, Watch};
+use orrery_run::spec::{Case, Lasting};
+use orrery_run::verdict::verbatim;
 use orrery_sim::monitor::MonitorState;
 use orrery_sim::step::Step;
 use orrery_sim::{Changes, Digest, Monitor, NodeId, SimTime, Value, Violation, WorldRef};
 
 use super::seen::Seen;
 use super::watchdog;
-use crate::run::protocol::definition::{Testable, Watch};
-use crate::run::spec::case::{Case, Lasting};
-use crate::run::verdict::report::verbatim;
 
 /// A property of a run.
 pub(super) type Holds<N> = Arc<dyn Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync>;
@@ -38,7 +38,7 @@ impl<N: Testable> ClaimWatch<N> {
 
 impl<N: Testable> Watch<N> for ClaimWatch<N> {
     fn begin(&mut self, case: &Case) {
-        self.outside = crate::run::faults::swarm::outside(case);
+        self.outside = orrery_run::faults::swarm::outside(case);
         self.members = case.checks.administration.clone().members;
         self.recurs = case.checks.lasting(self.name) == Some(Lasting::Recurs);
     }

@@ -7,8 +7,9 @@ use std::io::Write as _;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::find::subject::Subject;
-use crate::run::spec::case::{Case, Checks, RunOptions};
+use orrery_run::spec::{Case, Checks, RunOptions};
+
+use crate::subject::Subject;
 
 /// A test that takes less time reports nothing.
 const PATIENCE: Duration = Duration::from_secs(4);

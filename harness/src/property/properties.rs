@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use orrery_run::checks::Oracle;
+use orrery_run::histories::model::Judge;
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{Goal, Lasting, Swarm};
 use orrery_sim::{Duration, Monitor};
 
 use super::monitors::Always;
 use super::{Held, PropertyTest, Seen};
-use crate::find::hunt::Oracle;
-use crate::run::histories::model::Judge;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{Goal, Lasting, Swarm};
 
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It
@@ -39,7 +39,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Declares a kind of [suspect](crate::hunt::Suspect) harmless, such as `late-duplicate/Heartbeat`, or all kinds of an oracle.
+    /// Declares a kind of [suspect](orrery_search::hunt::Suspect) harmless, such as `late-duplicate/Heartbeat`, or all kinds of an oracle.
     /// A [hunt](Self::hunt) then fails only if harm follows from such a step, and does not list it.
     ///
     /// Panics if `kind` does not begin with the name of an [oracle](Oracle).
@@ -56,7 +56,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Asserts that no checkpoint resets a durable field, and that the epoch of a running node never falls. Without this, a
-    /// [hunt](Self::hunt) lists such a step as a [suspect](crate::hunt::Suspect), and fails only if harm follows.
+    /// [hunt](Self::hunt) lists such a step as a [suspect](orrery_search::hunt::Suspect), and fails only if harm follows.
     pub fn oracles(mut self) -> Self {
         self.case.checks.has_oracles = true;
         self

@@ -4,28 +4,31 @@ use std::ops::Range;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
 
+use orrery_explain::counterexample::{Counterexample, summary};
+use orrery_explain::determinism::{self, Examination};
+use orrery_explain::events::words;
+use orrery_explain::recording::{self, Source};
+use orrery_explain::searches;
+use orrery_run::Conclusion;
+use orrery_run::checks::Checklist;
+use orrery_run::checks::linearizability::check_linearizable;
+use orrery_run::histories::MODELS;
+use orrery_run::runner::Runner;
+use orrery_run::runner::adaptation::long_timeout;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{PropertyKind, Report, Verdict};
+use orrery_search::shrink::{self, Deadline, Stop};
+use orrery_search::sweep::{
+    FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults, slowest_recovery,
+};
 use orrery_sim::groups::Groups;
+use orrery_sim::internal::counted;
 use orrery_sim::{Digest, Duration};
 
-use crate::find::counterexample::Counterexample;
-use crate::find::determinism::{self, Examination};
-use crate::find::shrink::{self, Deadline, Stop};
-use crate::find::subject::{Conclusion, Subject};
-use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
-use crate::run::checks::checklist::Checklist;
-use crate::run::checks::linearizability::check_linearizable;
-use crate::run::histories::history::MODELS;
-use crate::run::runner::Runner;
-use crate::run::runner::adaptation::long_timeout;
-use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::properties::PropertyKind;
-use crate::run::verdict::report::{Report, Verdict};
-use crate::support::text::shell_path;
-use crate::view::events::words;
-use crate::view::events::words::counted;
-use crate::view::recording::{self, Source};
+use crate::subject::Subject;
 
-use super::failing::{Smallest, message, summary, token};
+use super::failing::{Smallest, message, token};
 use super::progress::{Progress, name_slow_claim, tell, tell_once};
 use super::saved::Store;
 use super::settings::{Settings, variable};
@@ -153,10 +156,10 @@ impl Test<'_> {
         if let Some(summary) = adapter::crash_summary(&results.report) {
             tell(&format!("{name}: {summary}"));
         }
-        if let Some(recovery) = crate::find::sweep::report::slowest_recovery(&results) {
+        if let Some(recovery) = slowest_recovery(&results).map(searches::recovery) {
             tell(&format!("{name}: no violation in {}; {recovery}", counted(runs, "run")));
         }
-        if let Some(sentence) = words::rare_paths(&results.rare_paths) {
+        if let Some(sentence) = searches::rare_paths(&results.rare_paths) {
             tell(&format!("{name}: {sentence}"));
         }
         self.warn_of_long_timeout();
@@ -305,7 +308,7 @@ impl Test<'_> {
             if !MODELS.contains(&model.as_str()) {
                 return message;
             }
-            let advice = crate::run::checks::administration::advice(runner.definition());
+            let advice = orrery_run::checks::advice(runner.definition());
             format!("{message}\nRename it for the model `{model}`, or write a model with `model::deterministic`.\n{advice}.")
         })
     }
@@ -464,5 +467,7 @@ fn sweep(
 ) -> Result<SweepResults, CaseError> {
     let progress = &|done, _| progress(done);
     let options = SweepOptions { jobs: 0, stops_at_failure: true, failures_shown: 1, progress };
-    Sweep::new(subject, case, seeds, Shard::WHOLE, &options).results(&|seed| seed.to_string(), None)
+    // A test says nothing on progress.
+    Sweep::new(subject, |_| None, case, seeds, Shard::WHOLE, &options)
+        .results(&|seed| seed.to_string(), None)
 }

@@ -5,6 +5,12 @@ use std::panic::Location;
 use std::path::{Path, PathBuf};
 
 use orrery_check::encoding::read_text;
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::files::write_under_free_name;
+use orrery_run::spec::{Case, CaseError, Checks, RunOptions};
+use orrery_run::verdict::Report;
+use orrery_search::saved::{Fit, Replay, SavedFailure, TestSettings};
+use orrery_search::shrink::Deadline;
 use orrery_sim::Digest;
 use orrery_sim::plan::Action;
 use serde_json::Value as Json;
@@ -12,13 +18,7 @@ use serde_json::Value as Json;
 use super::failing::message;
 use super::progress::tell;
 use super::run::{Test, cargo_command, name_of};
-use crate::find::counterexample::Counterexample;
-use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
-use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
-use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
-use crate::run::verdict::report::Report;
-use crate::support::atomic_file::write_under_free_name;
+use crate::subject::Subject;
 
 /// Writes a saved failure as a scenario. That format belongs to a crate that depends on this one.
 pub(super) type Write = fn(&Case, &SavedFailure) -> String;
@@ -94,7 +94,7 @@ impl Test<'_> {
     }
 
     fn completed(&self, case: Case, saved: &SavedFailure) -> Result<Case, CaseError> {
-        saved.case_for_test(self.subject, self.case, case)
+        case_for_test(saved, self.subject, self.case, case)
     }
 
     /// Replays the saved failures, unless one seed was requested. Returns a message if one fails, leaves its rule
@@ -183,53 +183,44 @@ impl Test<'_> {
     }
 }
 
-impl SavedFailure {
-    /// Whether a property test has saved it.
-    #[doc(hidden)]
-    pub const fn is_of_test(&self) -> bool {
-        self.test.is_some()
+/// The case of a file, with the present properties of the `test` that has saved it.
+///
+/// # Errors
+/// If the test has changed so much that the case says nothing about it.
+pub fn case_for_test(
+    saved: &SavedFailure,
+    subject: &Subject,
+    test: &Case,
+    mut case: Case,
+) -> Result<Case, CaseError> {
+    let settings =
+        saved.test.as_ref().filter(|it| has_conditions(subject, test, &saved.rule, &it.conditions));
+    let other =
+        || CaseError("the test has other nodes, clients, links, faults or time limits now".into());
+    let settings = settings.ok_or_else(other)?;
+    let test = test.clone();
+    let installable = test.installable();
+    let items = case.clone().plan.items;
+    let mut installed = items.iter().filter_map(|item| item.action.version());
+    if let Some(version) = installed.find(|it| !installable.contains(it)) {
+        return Err(CaseError(format!("the test has no {}s", version.action())));
     }
-
-    /// The case of a file, with the present properties of the `test` that has saved it.
-    #[doc(hidden)]
-    pub fn case_for_test(
-        &self,
-        subject: &Subject,
-        test: &Case,
-        mut case: Case,
-    ) -> Result<Case, CaseError> {
-        let settings = self
-            .test
-            .as_ref()
-            .filter(|it| has_conditions(subject, test, &self.rule, &it.conditions));
-        let other = || {
-            CaseError("the test has other nodes, clients, links, faults or time limits now".into())
-        };
-        let settings = settings.ok_or_else(other)?;
-        let test = test.clone();
-        let installable = test.installable();
-        let items = case.clone().plan.items;
-        let mut installed = items.iter().filter_map(|item| item.action.version());
-        if let Some(version) = installed.find(|it| !installable.contains(it)) {
-            return Err(CaseError(format!("the test has no {}s", version.action())));
-        }
-        for operation in operations(&mut case) {
-            let read = serde_json::from_str(operation.as_str().unwrap_or_default());
-            *operation =
-                read.map_err(|error| CaseError(format!("{operation} is not JSON: {error}")))?;
-        }
-        let mut checks = test.checks;
-        checks.goals.retain(|goal| goal.name == self.rule);
-        checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
-        if case.checks.has_oracles {
-            checks.has_oracles = true;
-        }
-        checks.ignored.clone_from(&case.checks.ignored);
-        if settings.workload {
-            case.clients.workload = test.clients.workload;
-        }
-        Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
+    for operation in operations(&mut case) {
+        let read = serde_json::from_str(operation.as_str().unwrap_or_default());
+        *operation =
+            read.map_err(|error| CaseError(format!("{operation} is not JSON: {error}")))?;
     }
+    let mut checks = test.checks;
+    checks.goals.retain(|goal| goal.name == saved.rule);
+    checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
+    if case.checks.has_oracles {
+        checks.has_oracles = true;
+    }
+    checks.ignored.clone_from(&case.checks.ignored);
+    if settings.workload {
+        case.clients.workload = test.clients.workload;
+    }
+    Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
 }
 
 /// Whether some run of the test has the conditions with this digest.

@@ -36,8 +36,7 @@ impl<'a, N: Node> Seen<'a, N> {
         let world = self.world;
         let outside = self.outside;
         let members = world.erased().map(|world| {
-            crate::run::checks::state_checks::Cluster { world, fields: self.members, outside }
-                .members()
+            orrery_run::checks::Cluster { world, fields: self.members, outside }.members()
         });
         let is_member = move |id: &NodeId| members.as_ref().is_none_or(|it| it.contains(id));
         world

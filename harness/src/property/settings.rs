@@ -1,8 +1,7 @@
 //! The settings of a test run, from environment variables.
 
+use orrery_search::shrink;
 use orrery_sim::Duration;
-
-use crate::find::shrink;
 
 /// What the person who runs the tests asked for. It decides which runs are made, not what happens in them.
 pub(super) struct Settings {

@@ -8,15 +8,17 @@
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
+use orrery_explain::counterexample::ShrunkFailure;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::verdict::Report;
+use orrery_search::hunt::Found;
+use orrery_search::shrink::Deadline;
+
 use super::Failing;
 use super::failing::Smallest;
 use super::progress::tell;
 use super::run::{Test, name_of};
 use super::settings::variable;
-use crate::find::hunt::{Found, ShrunkFailure};
-use crate::find::shrink::Deadline;
-use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::report::Report;
 
 /// The time between two lines of progress.
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -49,7 +51,7 @@ impl Test<'_> {
         let has_limit = variable("ORRERY_SHRINK").is_some();
         let shrinker: Shrinker<'_, ShrunkFailure> = &|_, is_due| {
             let questions = Cell::new(0);
-            found.clone().shrink_until(self.subject, &|| {
+            ShrunkFailure::of(self.subject, found.clone(), &|| {
                 questions.set(questions.get() + 1);
                 has_limit && questions.get() > self.settings.shrink || is_due()
             })

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use orrery_run::checks::{Agreement, Decisions};
+use orrery_run::protocol::Testable;
+use orrery_run::spec::StateCheck;
 use orrery_sim::{Data, Value, Violation};
 
 use super::PropertyTest;
-use crate::run::checks::state_checks::agreement::{Agreement, Decisions};
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::StateCheck;
 
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that nodes never commit different entries at one position, even at different times or across restarts. `committed`

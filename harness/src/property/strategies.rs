@@ -1,5 +1,5 @@
 //! The parts of a world as proptest strategies. They serve [`PropertyTest`](super::PropertyTest), and other tests that
-//! make a [`Case`](crate::Case) or a [`Setup`](orrery_sim::Setup).
+//! make a [`Case`](orrery_run::spec::Case) or a [`Setup`](orrery_sim::Setup).
 
 use std::ops::Range;
 
@@ -9,14 +9,13 @@ use proptest::prelude::{Just, Strategy, any, prop_oneof};
 use serde::Serialize;
 use serde_json::Value as Json;
 
+use orrery_run::spec::Swarm;
 use orrery_sim::link::Order;
 use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};
 use orrery_sim::{
     Burst, ClientId, Clock, Disk, Duration, DurationRange, Law, Link, Links, NodeId, Probability,
     SimTime, Topology,
 };
-
-use crate::run::spec::case::Swarm;
 
 pub use super::steps::{Step, Steps, steps};
 

@@ -1,11 +1,11 @@
 //! The settings of a test that an exploration cannot use. It refuses some, and names the others.
 
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{Goal, Lasting};
+use orrery_search::explore::Faults;
 use orrery_sim::ledger::Group;
 
 use super::PropertyTest;
-use crate::explore::Faults;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{Goal, Lasting};
 
 impl<N: Testable> PropertyTest<N> {
     /// Returns an error if an exploration with these faults would test something else than the test describes.

@@ -10,11 +10,11 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::thread::ThreadId;
 
+use orrery_run::protocol::WatchCall;
 use orrery_sim::world::{CallWatcher, Handling};
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::progress::tell;
-use crate::run::protocol::test_settings::WatchCall;
 
 /// How long a call may take by default. A usual one takes microseconds.
 pub(super) const LIMIT: Duration = Duration::from_secs(10);

@@ -6,6 +6,9 @@ use std::sync::Arc;
 
 use proptest::prelude::{Strategy, any};
 
+use orrery_run::histories::Reads;
+use orrery_run::protocol::{ConfigOf, OperationOf, Testable};
+use orrery_run::spec::{Case, Liveness, NewVersion, Swarm};
 use orrery_sim::client::Completion;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
@@ -15,10 +18,6 @@ use orrery_sim::{Bug, Clock, Disk, Duration, Links, NodeId, SimTime};
 use super::claims::{self, Drawn, drawn};
 use super::faults::Faults;
 use super::{Answers, PropertyTest, strategies};
-use crate::run::histories::reads::Reads;
-use crate::run::protocol::definition::{ConfigOf, OperationOf, Testable};
-use crate::run::spec::case::{Case, Liveness, Swarm};
-use crate::run::spec::settings::NewVersion;
 
 /// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
 const KEYS: u32 = 2;
@@ -152,7 +151,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Upgrades the nodes one by one to this configuration while the faults occur, and rolls them back in half of the runs. Each
-    /// restarts on its journal. With [`Versioned`](crate::upgrade::Versioned), the new version is another type.
+    /// restarts on its journal. With [`Versioned`](orrery_run::protocol::Versioned), the new version is another type.
     pub fn upgrade_to(mut self, config: ConfigOf<N>) -> Self {
         self.claims.upgraded = Some(config);
         self.case.new_version = Some(self.case.new_version.clone().unwrap_or_default());
@@ -228,7 +227,7 @@ impl<N: Testable> PropertyTest<N> {
     #[track_caller]
     pub fn aim_at(mut self, moment: &str) -> Self {
         let groups = self.claims.design.groups(&self.claims.faults);
-        match crate::run::faults::swarm::moment(&groups.with_ids(moment)) {
+        match orrery_run::faults::swarm::moment(&groups.with_ids(moment)) {
             Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
             Err(error) => panic!("{error}"),
         }

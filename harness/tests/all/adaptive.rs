@@ -1,10 +1,12 @@
 //! Adaptive swarms follow the nodes' timeouts, and keep to what a test states.
 
-use orrery_harness::adaptive::long_timeout;
+use orrery_explain::searches;
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
 use orrery_harness::sim::ledger::Family;
-use orrery_harness::{Case, RunOptions, Runner, Verdict, sweep};
+use orrery_harness::{Case, RunOptions, Verdict, sweep};
+use orrery_run::runner::Runner;
+use orrery_run::runner::adaptation::long_timeout;
 
 const BEAT: Duration = secs(1);
 
@@ -200,7 +202,7 @@ fn the_loss_of_held_messages_counts_as_no_partition() {
     let lossy = || faults::none().and(Message);
     for faults in [lossy(), lossy().and(Crash)] {
         let coverage = sweep::<Pair>(Watch::Timer(secs(15))).faults(faults).hunt(5_000);
-        assert!(coverage.untried_faults().contains(&"partition"), "{}", coverage.reach());
+        assert!(coverage.untried_faults().contains(&"partition"), "{}", searches::reach(&coverage));
         assert!(!coverage.has_timer_beyond_outages());
     }
 }

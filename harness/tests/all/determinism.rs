@@ -1,6 +1,6 @@
 //! A run that depends on more than its case is detected, together with the first event that shows it.
 
-use orrery_harness::determinism::{Determinism, verify};
+use orrery_explain::determinism::{Determinism, Trace, verify};
 use orrery_harness::registered;
 
 use crate::support::{Registered, case};
@@ -15,7 +15,7 @@ fn a_leak_that_only_a_second_run_shows_is_traced_to_its_first_event_and_handler(
         panic!("each run passes another number on");
     };
     // The nodes start. Then the first client that asks a node other than the server makes that node forward its number.
-    let trace = subject.trace(&case, 1..difference.event + 1).unwrap();
+    let trace = Trace::of(&subject, &case, 1..difference.event + 1).unwrap();
     let is_leak = |effect: &String| effect.contains("ticket");
     let first = trace.shown.iter().find(|shown| shown.effects.iter().any(is_leak)).unwrap();
     assert_eq!(difference.event, first.event);

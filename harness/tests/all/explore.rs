@@ -133,10 +133,10 @@ fn each_echo_is_on_its_way_there_or_back_or_home() {
         let nodes = Nodes::<Part>::new(kinds);
         let report = all(&nodes);
         assert_eq!((report.states, report.terminal), (3_u64.pow(count as u32), 1));
-        let reduced = nodes.explore(|explorer| explorer.partial_order(true).order(Order::Depth));
-        let reduced = reduced.unwrap();
-        assert_eq!((reduced.states, reduced.terminal), (report.states, 1));
-        assert!(reduced.transitions <= report.transitions);
+        let depth_first = nodes.explore(|explorer| explorer.order(Order::Depth));
+        let depth_first = depth_first.unwrap();
+        assert_eq!((depth_first.states, depth_first.terminal), (report.states, 1));
+        assert_eq!(depth_first.transitions, report.transitions);
     }
 }
 

@@ -1,10 +1,11 @@
 //! Drawn runs and shrunk runs keep to the fault model, and claims know which nodes it leaves out.
 
 use orrery_harness::case::Swarm;
-use orrery_harness::definition::{definition, erased};
 use orrery_harness::property::Failing;
 use orrery_harness::property::prelude::*;
-use orrery_harness::{Case, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::protocol::{definition, erased};
+use orrery_run::runner::Runner;
 use orrery_sim::ledger::Family;
 use orrery_sim::{NodeId, SimTime};
 

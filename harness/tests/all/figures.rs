@@ -3,9 +3,9 @@
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use orrery_explain::figure::{Figure, Layout};
 use orrery_harness::RunOptions;
 use orrery_harness::counterexample::Counterexample;
-use orrery_harness::figure::{Figure, Layout};
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
 use orrery_sim::figure::{Combine, Sketch};

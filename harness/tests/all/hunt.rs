@@ -5,16 +5,17 @@ use std::ops::ControlFlow;
 
 use crate::support::{Registered, case, swarm};
 use orrery_harness::case::Checks;
-use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Method, Search, Violated};
-use orrery_harness::sweep::Shard;
+use orrery_harness::hunt::{Coverage, Method, ShrunkFailure};
 use orrery_harness::{Case, RunOptions, Verdict, registered};
+use orrery_search::hunt::{Found, Hunt, HuntOptions, Search, Violated};
+use orrery_search::sweep::Shard;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
 use orrery_sim::{Duration, Order};
 
 fn hunted(case: &Case) -> Hunt {
     let options = HuntOptions { seed: 7, events: 20_000, progress: &|_, _| {} };
-    registered::<Registered>().hunt(case, &options).unwrap()
+    orrery_search::hunt::hunt(&registered::<Registered>(), case, &options).unwrap()
 }
 
 fn search(case: &Case, with: impl Fn(Search<'_>) -> Search<'_>) -> (Coverage, Option<Found>) {
@@ -107,7 +108,7 @@ fn an_episode_shrinks_to_a_few_lines_and_has_only_the_faults_of_its_scenario() {
     let mut episodes = 0;
     for seed in 0..6 {
         let found = search(&stale, |search| search.seed(seed).events(200_000)).1.unwrap();
-        let finding = found.shrink(&subject).unwrap();
+        let finding = ShrunkFailure::of(&subject, found, &|| false).unwrap();
         assert_eq!(finding.report.verdict, Verdict::Fail);
         if finding.is_episode {
             episodes += 1;
@@ -130,7 +131,8 @@ fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
         stale.links.default.order = order;
         let findings =
             (0..4).map(|seed| search(&stale, |search| search.seed(seed).events(200_000)).1);
-        let findings = findings.map(|found| found.unwrap().shrink(&subject).unwrap());
+        let findings =
+            findings.map(|found| ShrunkFailure::of(&subject, found.unwrap(), &|| false).unwrap());
         let episodes: Vec<_> = findings.filter(|finding| finding.is_episode).collect();
         assert!(!episodes.is_empty());
         for finding in episodes {

@@ -20,42 +20,6 @@ const SIM: Layers = &[
     "paths internal",
 ];
 
-const HARNESS: Layers = &[
-    "support",
-    "run::notation",
-    "run::verdict",
-    "run::histories",
-    "run::spec",
-    "run::protocol",
-    "run::faults",
-    "run::checks",
-    "run::runner",
-    "explore",
-    "view::events",
-    "view::figure",
-    "view::trace",
-    "view::report",
-    "view::story_view",
-    "view::session",
-    "view::live",
-    "view::recording",
-    "find::digests",
-    "find::witness",
-    "find::subject",
-    "find::determinism",
-    "find::inevitable",
-    "find::search",
-    "find::counterexample",
-    "find::sweep",
-    "find::adversary",
-    "find::saved",
-    "find::shrink",
-    "find::hunt",
-    "registered",
-    "property",
-    "paths internal",
-];
-
 /// The first two are items of other crates.
 const SCENARIOS: Layers =
     &["registry shell_word", "support", "document", "format", "cases", "tools", "internal"];
@@ -63,6 +27,7 @@ const SCENARIOS: Layers =
 const CHECK: Layers = &[
     "cycle",
     "encoding",
+    "pool",
     "sorting",
     "table",
     "text",
@@ -182,9 +147,7 @@ fn forbidden(layers: Layers, module: &str, code: &str) -> Vec<String> {
 
 #[test]
 fn no_layer_imports_a_higher_one() {
-    for (folder, layers) in
-        [("sim", SIM), ("harness", HARNESS), ("scenarios", SCENARIOS), ("check", CHECK)]
-    {
+    for (folder, layers) in [("sim", SIM), ("scenarios", SCENARIOS), ("check", CHECK)] {
         let mut wrong = vec![];
         for (module, code) in modules(folder) {
             for import in forbidden(layers, &module, &code) {
@@ -197,14 +160,14 @@ fn no_layer_imports_a_higher_one() {
 
 #[test]
 fn a_circle_is_noticed_however_it_is_written() {
-    assert_eq!(forbidden(HARNESS, "find::hunt", "use crate::find::shrink::Size;"), [""; 0]);
+    assert_eq!(forbidden(SIM, "world::send", "use crate::faults::plan::Action;"), [""; 0]);
     for (way_back, path) in [
-        ("let found: crate::find::hunt::Found;", "find::hunt::Found"),
-        ("use crate::{\n    run::spec::{self as s, case},\n    find::hunt,\n};", "find::hunt"),
-        ("use super::super::hunt::*;", "find::hunt::*"),
-        ("mod tests {\n    use super::super::super::hunt;\n}", "find::hunt"),
-        ("use crate::hunt::Found;", "hunt::Found"),
+        ("let world: crate::world::World;", "world::World"),
+        ("use crate::{\n    time::clock::{self as c, Clock},\n    world,\n};", "world"),
+        ("use super::super::world::*;", "world::*"),
+        ("mod tests {\n    use super::super::super::world;\n}", "world"),
+        ("use crate::World;", "World"),
     ] {
-        assert_eq!(forbidden(HARNESS, "find::shrink::edit", way_back), [path]);
+        assert_eq!(forbidden(SIM, "faults::plan", way_back), [path]);
     }
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
-use orrery_harness::{Case, RunOptions, Runner};
+use orrery_harness::{Case, RunOptions};
+use orrery_run::runner::Runner;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
 

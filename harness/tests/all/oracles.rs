@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Coverage, Method, Search, ShrunkFailure};
+use orrery_harness::hunt::{Coverage, Method, ShrunkFailure};
 use orrery_harness::prelude::*;
 use orrery_harness::{RunOptions, Verdict};
+use orrery_search::hunt::Search;
 use orrery_sim::plan::Action;
 use orrery_sim::{ClientId, Context, Duration, Node, NodeId, OperationId, Protocol, Start};
 use serde::{Deserialize, Serialize};
@@ -148,16 +149,20 @@ fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Opti
     let search = Search::new(definition, &worlds).methods(&[Method::Episodes]).events(40_000);
     let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let stories = coverage.suspects().filter(|_| found.is_none()).map(|suspect| {
-        let example = suspect.example(&subject, &worlds).unwrap().expect("the step repeats");
+        let example = ShrunkFailure::of_suspect(&subject, suspect, &worlds)
+            .unwrap()
+            .expect("the step repeats");
         assert!(example.story.len() <= 30, "{:#?}", example.story);
         assert_ne!(example.report.verdict, Verdict::Fail);
         (suspect.kind().into(), example.story.join("\n"))
     });
     let stories = stories.collect();
-    let finding = found.map(|found| found.shrink(&subject).unwrap()).inspect(|finding| {
-        let again = subject.run(&finding.case, &RunOptions::default()).unwrap();
-        assert_eq!((again.verdict, &again.digest), (Verdict::Fail, &finding.report.digest));
-    });
+    let finding = found
+        .map(|found| ShrunkFailure::of(&subject, found, &|| false).unwrap())
+        .inspect(|finding| {
+            let again = subject.run(&finding.case, &RunOptions::default()).unwrap();
+            assert_eq!((again.verdict, &again.digest), (Verdict::Fail, &finding.report.digest));
+        });
     (coverage, stories, finding)
 }
 

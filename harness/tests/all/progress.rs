@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 
 use orrery_harness::case::Case;
 use orrery_harness::registered;
-use orrery_harness::sweep::{
-    Follower, ProgressError, Shard, Sweep, SweepOptions, SweepReport, is_progress, merge, sweep,
+use orrery_harness::sweep::SweepReport;
+use orrery_search::sweep::{
+    Follower, ProgressError, Shard, SweepOptions, is_progress, merge, sweep,
 };
 
 use crate::support::{Registered, case, swarm};
@@ -42,7 +43,7 @@ fn go_on(
     options: &SweepOptions<'_>,
 ) -> Result<SweepReport, ProgressError> {
     let subject = registered::<Registered>();
-    let sweep = Sweep::new(&subject, case, seeds, shard.parse().unwrap(), options);
+    let sweep = subject.sweep(case, seeds, shard.parse().unwrap(), options);
     let sweep =
         sweep.kept_in(path, case.scenario.clone() + &case.bugs.concat(), String::from("1"))?;
     Ok(sweep.run(&token).unwrap())
@@ -124,7 +125,7 @@ fn two_processes_do_not_write_one_file() {
     let (case, path) = (stale(), folder("two").join("a.sweep"));
     let subject = registered::<Registered>();
     let begin = || {
-        let sweep = Sweep::new(&subject, &case, 0..3, Shard::WHOLE, &OPTIONS);
+        let sweep = subject.sweep(&case, 0..3, Shard::WHOLE, &OPTIONS);
         sweep.kept_in(&path, String::from("x"), String::from("1"))
     };
     let first = begin().unwrap();

@@ -2,9 +2,10 @@
 
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Found, Method, Search};
+use orrery_harness::hunt::Method;
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
+use orrery_search::hunt::{Found, Search};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Operation {

@@ -1,5 +1,6 @@
 //! A test takes the rare path of each site, although nobody has listed the sites.
 
+use orrery_explain::searches;
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
 
@@ -50,6 +51,6 @@ fn the_counterexample_names_the_rare_path() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_pass_names_the_sites() {
-    let reach = test("none").hunt(200_000).reach();
+    let reach = searches::reach(&test("none").hunt(200_000));
     assert!(reach.contains("rare paths taken: `cold-cache`, `early-flush`"), "{reach}");
 }

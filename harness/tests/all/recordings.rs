@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use orrery_explain::recording::{self, Part, Reader, RecordedSession, RecordingError, Source};
 use orrery_harness::case::Case;
-use orrery_harness::recording::{self, Part, Reader, RecordedSession, RecordingError, Source};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::{Session, Verdict, registered};
 use orrery_sim::SimTime;

@@ -1,5 +1,6 @@
 //! Outages let a backoff climb, and what a test says about a recovery is true.
 
+use orrery_explain::searches;
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
 
@@ -106,7 +107,8 @@ fn no_limit_is_advised_for_a_request_that_is_never_repeated() {
 #[test]
 fn the_limit_counts_from_the_end_of_the_last_drawn_fault() {
     use orrery_harness::case::Swarm;
-    use orrery_harness::{Case, RunOptions, Runner};
+    use orrery_harness::{Case, RunOptions};
+    use orrery_run::runner::Runner;
     use orrery_sim::step::Event;
 
     let (subject, case) = test(Some(20), None).faults(faults::none().and(Crash)).built();
@@ -137,7 +139,7 @@ fn the_slowest_recovery_is_not_a_pause_of_the_clients() {
     let config = Config { max_backoff: Some(secs(20)), housekeeping: None };
     let test = orrery_harness::sweep::<Worker>(config).clients(2, Just(()));
     let test = test.after_heal("served", secs(60), |w| w.history().ok_since_heal(()) >= 3);
-    let reach = test.hunt(300_000).reach();
+    let reach = searches::reach(&test.hunt(300_000));
     assert!(reach.contains("slowest recovery 0 ms"), "{reach}");
 }
 

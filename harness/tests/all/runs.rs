@@ -1,11 +1,11 @@
 //! Runs and their reports.
 
 use orrery_harness::case::{Case, Checks, Goal};
-use orrery_harness::internal::Gauge;
-use orrery_harness::properties::PropertyKind;
-use orrery_harness::properties::PropertyStatus::{self, Held, NotChecked, Violated};
 use orrery_harness::property::model;
 use orrery_harness::{Report, RunOptions, Verdict, registered, registered_with};
+use orrery_run::spec::Gauge;
+use orrery_run::verdict::PropertyKind;
+use orrery_run::verdict::PropertyStatus::{self, Held, NotChecked, Violated};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{Duration, Predicate, SimTime};
 

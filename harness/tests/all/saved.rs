@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::Search;
 use orrery_harness::property::prelude::*;
-use orrery_harness::saved::{Fit, SavedFailure};
-use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, RunOptions};
+use orrery_search::hunt::Search;
+use orrery_search::saved::{Fit, SavedFailure};
+use orrery_search::shrink::{Knowledge, ShrinkOptions, shrink};
 use orrery_sim::plan::Trigger;
 use orrery_sim::{
     Context, Digest, DurationRange, Law, Links, Node, NodeId, OperationId, Probability, Protocol,
@@ -164,7 +164,11 @@ pub(crate) fn hunted<N: orrery_harness::Testable>(test: PropertyTest<N>) -> Case
     let (_, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let calls = Cell::new(0);
     let is_due = || 200 < calls.replace(calls.get() + 1);
-    found.expect("the hunt finds the bug").shrink_until(&subject, &is_due).unwrap().case
+    found
+        .expect("the hunt finds the bug")
+        .shrink(&subject, Knowledge::default(), &is_due)
+        .unwrap()
+        .case
 }
 
 fn survives(bug: Bug, world: fn(PropertyTest<Voter>) -> PropertyTest<Voter>) {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::Verdict;
 use orrery_harness::property::prelude::*;
-use orrery_harness::saved::SavedFailure;
+use orrery_search::saved::SavedFailure;
 use orrery_sim::{Context, Node, NodeId, OperationId, Protocol, Start};
 use serde::{Deserialize, Serialize};
 
@@ -161,7 +161,7 @@ fn is_a_regression_test(bug: Bug, useless: &[Edit]) {
     let saved = SavedFailure::of(&subject(Some(bug), Edit::None), &case).unwrap().unwrap();
     let verdict = |bug, edit| {
         let replay = saved.replay(&subject(bug, edit), &case).unwrap();
-        let session = replay.shown_by(&subject(bug, edit)).open(&replay.case).unwrap();
+        let session = subject(bug, edit).showing(&replay).open(&replay.case).unwrap();
         assert_eq!(session.report().verdict, replay.report.verdict, "the debugger disagrees");
         replay.report.verdict
     };

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use orrery_harness::case::Swarm;
-use orrery_harness::history::{self, Judgement};
 use orrery_harness::prelude::model::Judge;
-use orrery_harness::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink, shrink_until};
 use orrery_harness::{Case, RunOptions, registered, registered_with};
+use orrery_run::histories::{Judgement, linearizable};
+use orrery_search::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink, shrink_until};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Item};
@@ -157,7 +157,7 @@ impl<P: Protocol> Judge<P> for Watched {
         history: HistoryRef<'_, P>,
     ) -> Option<Result<Judgement, String>> {
         assert!(history.len() >= self.least);
-        Some(history::linearizable("kv", &history.iter().collect(), &[]))
+        Some(linearizable("kv", &history.iter().collect(), &[]))
     }
 }
 

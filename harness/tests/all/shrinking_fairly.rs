@@ -1,14 +1,15 @@
 //! Without a control run, a failure shrinks to a run that the correct version passes.
 
-use orrery_harness::shrink::Witness;
+use orrery_harness::hunt::{Method, ShrunkFailure};
+use orrery_harness::property::Failing;
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_search::hunt::Search;
+use orrery_search::shrink::Witness;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Method, Search};
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
-use orrery_harness::property::Failing;
-use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_sim::plan::{Action, Trigger};
 
 // The prelude has a fault of this name.
@@ -214,7 +215,7 @@ fn a_hunt_says_why_its_goal_has_more_time() {
         let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]);
         search.seed(seed).events(3_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1
     });
-    let text = found.unwrap().shrink(&subject).unwrap().to_string();
+    let text = ShrunkFailure::of(&subject, found.unwrap(), &|| false).unwrap().to_string();
     assert!(text.contains("within 2.6s of") && text.contains("adds 600ms to the stated"), "{text}");
 }
 

@@ -1,8 +1,8 @@
 //! Failures that need faults: the shrinker finds the necessary ones, and the random draws of the others stay the same.
 
 use orrery_harness::case::{Checks, Clients, Swarm};
-use orrery_harness::shrink::{ShrinkOptions, Shrunk, shrink};
 use orrery_harness::{Case, RunOptions, registered};
+use orrery_search::shrink::{ShrinkOptions, Shrunk, shrink};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Disturbance, Item, LinkFault, Plan, Target, Trigger};
 use orrery_sim::registration::{FaultModel, Registration, Statistic};

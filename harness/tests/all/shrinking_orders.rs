@@ -4,8 +4,8 @@ use orrery_harness::case::Clients;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::explore::ExploreOptions;
 use orrery_harness::prelude::*;
-use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Subject};
+use orrery_search::shrink::{ShrinkOptions, shrink};
 use orrery_sim::plan::{Action, Item, MessageAddress, Target, Trigger};
 use orrery_sim::{
     ClientId, Context, Duration, Law, Node, NodeId, OperationId, Order, Probability, Protocol,

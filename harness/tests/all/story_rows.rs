@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_explain::trace::Ink;
 use orrery_harness::RunOptions;
 use orrery_harness::case::Clients;
-use orrery_harness::counterexample::{Counterexample, Ink, Style};
+use orrery_harness::counterexample::{Counterexample, Style};
 use orrery_harness::prelude::*;
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{ClientId, Context, Node, NodeId, OperationId, Protocol, SimTime, Start};

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use orrery_harness::case::{Case, Goal, Liveness, Swarm};
-use orrery_harness::swarm::{Limits, draw};
 use orrery_harness::{Report, RunOptions, Verdict, registered};
+use orrery_run::faults::swarm::{Limits, draw};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};
 use orrery_sim::registration::FaultModel;

@@ -1,9 +1,11 @@
 //! Sweeps give the same report for any number of threads, and report faults that had no effect.
 
+use orrery_explain::determinism::{Determinism, verify};
 use orrery_harness::case::Case;
-use orrery_harness::determinism::{Determinism, verify};
-use orrery_harness::sweep::{SweepOptions, SweepReport, sweep};
-use orrery_harness::{Report, RunOptions, registered, search};
+use orrery_harness::sweep::SweepReport;
+use orrery_harness::{Report, RunOptions, registered};
+use orrery_search::seeds;
+use orrery_search::sweep::{SweepOptions, sweep};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Item, MessageAddress, Target, Trigger};
 use orrery_sim::{NodeId, SimTime};
@@ -47,10 +49,10 @@ fn a_search_ends_at_the_first_hit_whoever_made_it() {
     let events = reports[..=hit].iter().map(|report| report.events).sum::<u64>();
     for jobs in [1, 4] {
         let is_hit = |report: &Report| bound <= report.events;
-        let found = search::first(&subject, &plain, 5..60, jobs, &is_hit, &|| {}).unwrap();
+        let found = seeds::first(&subject, &plain, 5..60, jobs, &is_hit, &|| {}).unwrap();
         assert_eq!((found.tried, found.events), (hit as u64 + 1, events));
         assert_eq!(found.hit.map(|report| report.seed), Some(5 + hit as u64));
-        let none = search::first(&subject, &plain, 5..60, jobs, &|_| false, &|| {});
+        let none = seeds::first(&subject, &plain, 5..60, jobs, &|_| false, &|| {});
         let none = none.unwrap();
         assert_eq!((none.tried, none.events, none.hit), (55, lengths.iter().sum(), None));
     }

@@ -5,10 +5,10 @@ mod vote;
 
 use orrery_harness::Case;
 use orrery_harness::prelude::*;
-use orrery_harness::saved::{Fit, SavedFailure};
-use orrery_harness::shrink::Witness;
 use orrery_harness::sim::{Context, Data, Digest, Node, NodeId, Protocol, Start};
-use orrery_harness::sweep::{Shard, Sweep, SweepOptions};
+use orrery_search::saved::{Fit, SavedFailure};
+use orrery_search::shrink::Witness;
+use orrery_search::sweep::{Shard, SweepOptions};
 use serde::Serialize;
 
 use crate::saved::hunted;
@@ -67,7 +67,7 @@ fn a_resumed_sweep_repeats_the_runs_that_say_nothing_of_the_new_version() {
     let options =
         SweepOptions { jobs: 1, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let open = || {
-        let sweep = Sweep::new(&subject, &case, 0..4, Shard::WHOLE, &options);
+        let sweep = subject.sweep(&case, 0..4, Shard::WHOLE, &options);
         sweep.kept_in(&path, "votes".into(), "1".into()).unwrap()
     };
     let fresh = open().run(&|seed| seed.to_string()).unwrap();

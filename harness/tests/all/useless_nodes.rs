@@ -4,17 +4,17 @@
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use orrery_explain::recording::{Part, Source};
 use orrery_harness::explore::{ExploreOptions, explore};
-use orrery_harness::hunt::Search;
 use orrery_harness::prelude::*;
-use orrery_harness::recording::{Part, Source};
 use orrery_harness::sim::plan::{Action, Item, Target, Trigger};
 use orrery_harness::sim::{
     Context, Monitor, Node, NodeId, OperationId, Protocol, SimTime, Start, Step, Violation,
     WorldRef,
 };
-use orrery_harness::sweep::{Shard, Sweep, SweepOptions, SweepResults};
 use orrery_harness::{Case, RunOptions, Subject, Verdict};
+use orrery_search::hunt::Search;
+use orrery_search::sweep::{Shard, SweepOptions, SweepResults};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -260,7 +260,7 @@ fn sweep(test: Test, seeds: u64) -> SweepResults {
 fn sweep_of(subject: &Subject, case: &Case, seeds: u64) -> SweepResults {
     let options =
         SweepOptions { jobs: 1, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
-    let sweep = Sweep::new(subject, case, 0..seeds, Shard::WHOLE, &options);
+    let sweep = subject.sweep(case, 0..seeds, Shard::WHOLE, &options);
     sweep.results(&|seed| seed.to_string(), None).unwrap()
 }
 

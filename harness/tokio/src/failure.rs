@@ -7,7 +7,7 @@ use std::iter::successors;
 use std::panic::{self, Location, PanicHookInfo};
 use std::sync::Once;
 
-use orrery_harness::property::kernel::NodeFailure;
+use orrery_run::support::panics::NodeFailure;
 
 use crate::local::{has_own_process, node_local};
 use crate::runner::Failure;

@@ -196,8 +196,8 @@ impl<A: App, P> Serialize for Process<A, P> {
 
 #[cfg(test)]
 mod tests {
-    use orrery_harness::property::kernel as harness;
     use orrery_kernel::driver::probes;
+    use orrery_run::protocol::kernel as harness;
 
     #[test]
     fn the_kernel_has_the_probes_at_which_the_harness_aims() {

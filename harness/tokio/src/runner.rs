@@ -4,8 +4,8 @@ use std::any::Any;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
-use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::{Boot, Clocks, Effect, Input};
+use orrery_run::support::panics::NodeFailure;
 
 use crate::App;
 

@@ -1,6 +1,6 @@
 //! Two programs as the versions of one node.
 
-use orrery_harness::upgrade::Versioned;
+use orrery_run::protocol::Versioned;
 use orrery_sim::NodeId;
 use serde::Serialize;
 

@@ -26,8 +26,11 @@ mod story;
 
 use std::path::Path;
 
-use orrery_harness::properties::{Checklist, PropertyKind, PropertyResult};
-use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Subject, Verdict};
+use orrery_harness::Subject;
+use orrery_run::checks::Checklist;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::verdict::{PropertyKind, PropertyResult, Report, Verdict};
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, WorldRef};
 use serde_json::Value as Json;

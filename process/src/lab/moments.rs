@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::text::one_line;
-use orrery_harness::traceback::reason_of_go;
-use orrery_harness::{Case, CaseError, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::text::one_line;
+use orrery_run::text::traceback::reason_of_go;
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Duration, NodeId, SimTime, WorldRef};
 use serde_json::Value as Json;

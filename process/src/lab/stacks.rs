@@ -1,7 +1,7 @@
 //! Shortens Go's stack traces to the calls in the solution.
 
-use orrery_harness::report::verbatim;
-use orrery_harness::traceback::{Frame, reason_of_go};
+use orrery_run::text::traceback::{Frame, reason_of_go};
+use orrery_run::verdict::verbatim;
 
 use crate::breach::{Breach, shortened};
 use crate::node::ProcessNode;

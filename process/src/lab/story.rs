@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::fault::{Fault, FaultKind};
-use orrery_harness::report::Failure;
-use orrery_harness::session::{Row, RowKind};
-use orrery_harness::story::Entry;
-use orrery_harness::{Case, CaseError, Report, Subject};
+use orrery_explain::counterexample::Counterexample;
+use orrery_explain::events::fault::{Fault, FaultKind};
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::trace::Entry;
+use orrery_harness::Subject;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::verdict::{Failure, Report};
 
 use super::moments::{self, Moment, Moments};
 use super::server::Note;

@@ -1,8 +1,8 @@
 //! Writes values as the language of a library does: `None`, `"a"` and `{"k": [1, 2]}`.
 
-use orrery_harness::story::Notation;
-use orrery_harness::text::one_line;
 use orrery_maelstrom::numbers;
+use orrery_run::notation::Notation;
+use orrery_run::text::one_line;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::text::first_few;
 use orrery_sim::{Labelled, Value};

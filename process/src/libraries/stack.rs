@@ -1,6 +1,6 @@
 //! Reads the exception and the user's own calls from a stack trace.
 
-use orrery_harness::traceback::{self, Frame};
+use orrery_run::text::traceback::{self, Frame};
 
 use super::Library;
 use crate::breach::shortened;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::report::{Failure, FailureKind};
 use orrery_linux::{Declined, Risk};
+use orrery_run::verdict::{Failure, FailureKind};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{NodeId, World, WorldRef};
 

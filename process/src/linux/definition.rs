@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use orrery_harness::definition::{NodeKind, TestSettings};
-use orrery_harness::history::Judgement;
-use orrery_harness::host::Host;
-use orrery_harness::story::Notation;
-use orrery_harness::{Case, Definition};
 use orrery_maelstrom::Test;
+use orrery_run::histories::Judgement;
+use orrery_run::notation::Notation;
+use orrery_run::protocol::host::Host;
+use orrery_run::protocol::{Definition, NodeKind, TestSettings};
+use orrery_run::spec::Case;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::{Completion, Generator};
 use orrery_sim::registration::{FaultModel, Workload};

@@ -1,6 +1,6 @@
 //! The random faults that machines get.
 
-use orrery_harness::definition::NodeKind;
+use orrery_run::protocol::NodeKind;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
 use schemars::JsonSchema;

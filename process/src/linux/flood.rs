@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use orrery_harness::report::verbatim;
-use orrery_harness::{Report, Verdict};
 use orrery_kernel::wire::Packet;
 use orrery_kernel::{Effect, Input};
+use orrery_run::verdict::{Report, Verdict, verbatim};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{NodeId, World};
 

@@ -3,16 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
-use orrery_harness::definition::erased;
-use orrery_harness::history::Judgement;
-use orrery_harness::host::{Host, Hosting, Observed, Tape};
-use orrery_harness::motif::Motif;
-use orrery_harness::never::Never;
-use orrery_harness::report::{Failure, FailureKind};
-use orrery_harness::{Case, Definition, Report};
 use orrery_kernel::crash;
 use orrery_linux::Spec;
 use orrery_maelstrom::Extent;
+use orrery_run::histories::Judgement;
+use orrery_run::protocol::host::{Host, Hosting, Observed, Tape};
+use orrery_run::protocol::{Definition, erased};
+use orrery_run::spec::motif::Motif;
+use orrery_run::spec::{Case, Never};
+use orrery_run::verdict::{Failure, FailureKind, Report};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};

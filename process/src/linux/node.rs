@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use orrery_harness::report::verbatim;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input, Recovered};
 use orrery_linux::{Risk, Source, Turn};
 use orrery_maelstrom::numbers;
+use orrery_run::verdict::verbatim;
 use orrery_sim::election::ReportedRoles;
 use orrery_sim::journal::{Damaged, DiskError};
 use orrery_sim::{

@@ -5,9 +5,9 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use orrery_harness::definition::erased;
 use orrery_kernel::Recovered;
 use orrery_linux::Spec;
+use orrery_run::protocol::erased;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Duration, Law, NodeId, Setup, SimTime, WallClock, World, WorldRef};
 

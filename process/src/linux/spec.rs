@@ -4,8 +4,8 @@ use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-use orrery_harness::sweep::is_progress;
 use orrery_linux::{CLIENT, HOME, Spec};
+use orrery_search::sweep::is_progress;
 use orrery_sim::NodeId;
 
 use super::parameters::{Parameters, for_node};

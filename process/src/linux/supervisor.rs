@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration as ProgramTime;
 
-use orrery_harness::Case;
+use orrery_run::spec::Case;
 use orrery_sim::plan::Action;
 use orrery_sim::{Duration, NodeId};
 

@@ -6,11 +6,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::Runner;
-use orrery_harness::properties::{PropertyKind, PropertyStatus};
-use orrery_harness::report::{Failure, verbatim};
 use orrery_kernel::label;
 use orrery_kernel::wire::{Packet, Scope};
+use orrery_run::runner::Runner;
+use orrery_run::verdict::{Failure, PropertyKind, PropertyStatus, verbatim};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::MessageAddress;

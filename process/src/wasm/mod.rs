@@ -66,7 +66,7 @@ pub(crate) fn program(
     shared.knows_turns = features.is_some();
     let mut program = Program::new(command.clone(), Mode::Turns(features.unwrap_or_default()));
     program.embedded = Some(Arc::new(shared));
-    program.module = orrery_harness::digest_of_bytes(&bytes[..]).ok();
+    program.module = orrery_run::support::digest_of_bytes(&bytes[..]).ok();
     Ok(Some(program))
 }
 

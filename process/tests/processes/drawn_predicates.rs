@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery::node::*;
 use orrery::prelude::{faults, ms};
-use orrery_harness::{Case, RunOptions, Runner, Subject};
+use orrery_harness::{Case, RunOptions, Subject};
+use orrery_run::runner::Runner;
 use orrery_scenarios::Scenario;
 use orrery_sim::{Digest, Predicate};
 use serde::Serializer;

@@ -1,8 +1,8 @@
 //! MIT's key/value labs, with a program that has their interfaces. The name of a key switches a mistake on.
 
-use orrery_harness::properties::PropertyStatus;
 use orrery_harness::{Case, Registry, Subject, Verdict};
 use orrery_process::lab::{Explanation, Layout, Part, Rule, Trial};
+use orrery_run::verdict::PropertyStatus;
 use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};

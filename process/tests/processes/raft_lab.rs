@@ -1,8 +1,8 @@
 //! MIT's Raft lab, with a program that has its interface.
 
-use orrery_harness::properties::PropertyStatus;
 use orrery_harness::{Registry, Verdict};
 use orrery_process::lab::{Layout, Part, Rule, Trial, story};
+use orrery_run::verdict::PropertyStatus;
 use orrery_scenarios::Scenario;
 
 use super::support::{Folder, ROOT};

@@ -1,7 +1,9 @@
-//! What a scenario leaves to its [swarm](orrery_harness::adaptive): the kinds of faults, and their times.
+//! What a scenario leaves to its swarm: the kinds of faults, and their times.
 
-use orrery_harness::adaptive::{Stated, long_timeout};
-use orrery_harness::{Case, Subject, words};
+use orrery_explain::events::words;
+use orrery_harness::Subject;
+use orrery_run::runner::adaptation::long_timeout;
+use orrery_run::spec::{Case, Stated};
 use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::{Duration, SimTime};
 use serde_json::{Value as Json, json};
@@ -25,14 +27,14 @@ fn is_fixed(document: &Tree) -> bool {
 
 fn stated_in(document: &Tree) -> Stated {
     let has_any = |keys: &[&str]| keys.iter().any(|key| document.at(key).is_some());
-    let mut stated = Stated::default();
-    stated.outage = has_any(&["swarm.outage"]);
-    stated.length = has_any(&LENGTH_KEYS);
-    stated.delay = has_any(&["swarm.delay"]);
-    stated.think = has_any(&["clients.think", "clients.rate"]);
-    stated.timeouts = has_any(&["clients.timeout", "clients.patience", "clients.retry"]);
-    stated.leaves_limits = !has_any(&["check.goals"]);
-    stated
+    Stated {
+        outage: has_any(&["swarm.outage"]),
+        length: has_any(&LENGTH_KEYS),
+        delay: has_any(&["swarm.delay"]),
+        think: has_any(&["clients.think", "clients.rate"]),
+        timeouts: has_any(&["clients.timeout", "clients.patience", "clients.retry"]),
+        leaves_limits: !has_any(&["check.goals"]),
+    }
 }
 
 /// Whether the swarm of a file names no kind of fault.
@@ -48,11 +50,11 @@ pub(super) fn names_no_fault(swarm: &Tree) -> bool {
 /// Fills in what a file with a swarm may leave out: the kinds of faults, and the length of the run.
 pub(crate) fn complete(document: &mut Tree, subject: Option<&Subject>) {
     let Some(swarm) = document.at("swarm").filter(|it| it.as_table().is_some()) else { return };
-    let is_machine = subject.is_some_and(Subject::traces_programs);
+    let is_machine = subject.is_some_and(|subject| subject.traces_programs());
     let has_length = stated_in(document).length || document.at("plan").is_some();
     let mut defaults = vec![];
     if names_no_fault(swarm) {
-        let runs_programs = subject.is_some_and(Subject::runs_programs);
+        let runs_programs = subject.is_some_and(|subject| subject.runs_programs());
         let faults = if runs_programs { faults_of_programs() } else { faults_of_any_model() };
         defaults.extend(faults.into_iter().map(|(key, most)| (format!("swarm.{key}"), most)));
         // The user has not named these faults, and one node has no link to cut.

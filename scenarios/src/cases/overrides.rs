@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
 
 use crate::cases::compare::{COMPARE, PROTOCOL};
 use crate::cases::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, first_time, short};
@@ -169,7 +169,7 @@ impl Override {
             return self.put(document, &path, value, problems);
         }
         let knobs = table_keys(document, "knobs");
-        let parameters = subject.map(Subject::parameter_names).unwrap_or_default();
+        let parameters = subject.map(|subject| subject.parameter_names()).unwrap_or_default();
         // `node-count` means `node_count`, as in the command line option of that name.
         let underscored = self.key.replace('-', "_");
         let is_exact = knobs.contains(&self.key) || parameters.contains(&self.key);

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use orrery_harness::Case;
-use orrery_harness::recording::RecordedSwarm;
-use orrery_harness::saved::SavedFailure;
-use orrery_harness::subject::{Registry, Subject};
+use orrery_explain::recording::RecordedSwarm;
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::Case;
+use orrery_search::saved::SavedFailure;
 
 use crate::cases::catalogue::is_builtin;
 use crate::cases::overrides::{Override, check_bugs};
@@ -213,7 +213,7 @@ impl Scenario {
     }
 
     /// What the scenario offers in free play, if it has a table `play`.
-    pub fn play(&self, overrides: &[Override]) -> Option<orrery_harness::play::FreePlay> {
+    pub fn play(&self, overrides: &[Override]) -> Option<orrery_explain::session::play::FreePlay> {
         read::free_play(&self.document_with(overrides))
     }
 
@@ -367,7 +367,7 @@ impl Scenario {
             rename_protocol(&mut document, registry);
             subject(&plain(&document), registry, problems)
         };
-        let known = subject.map(Subject::parameter_names).unwrap_or_default();
+        let known = subject.map(|subject| subject.parameter_names()).unwrap_or_default();
         if known.iter().any(|name| name == command::COMMAND) {
             crate::format::folders::resolve(&mut document, &self.name, self.saved.is_some());
             command::move_to_parameters(&mut document, &self.name, overrides, known);
@@ -445,7 +445,7 @@ fn subject<'r>(
     if let Some(subject) = registry.get(name) {
         return Some(subject);
     }
-    let known: Vec<&str> = registry.all().map(Subject::name).collect();
+    let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     let problem = Problem::at(&place, format!("there is no protocol `{name}`"));
     problems.push(match name {
         "linux" => {

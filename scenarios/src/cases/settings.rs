@@ -3,10 +3,11 @@
 //! They belong to the `Scenario`, not to the `Case`. A choice is a list of overrides, so tokens and links need no new
 //! concept.
 
-use orrery_harness::subject::{Registry, Subject};
-use orrery_harness::sweep::Column;
-use orrery_harness::text::one_line;
-use orrery_harness::{Case, Report, RunOptions};
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::text::one_line;
+use orrery_run::verdict::Report;
+use orrery_search::sweep::Column;
 use orrery_sim::suggest::did_you_mean;
 use serde::{Serialize, Serializer};
 

@@ -3,7 +3,7 @@
 
 use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 
-use orrery_harness::Case;
+use orrery_run::spec::Case;
 use serde_json::{Map, Value as Json};
 
 use crate::document::tree::{Table, Text, Tree, Value};

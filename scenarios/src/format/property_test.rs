@@ -2,9 +2,10 @@
 //!
 //! The test's case is written as the text of a scenario, and read again. So options and tokens work on a test without code of their own.
 
-use orrery_harness::case::Administration;
-use orrery_harness::saved::SavedFailure;
-use orrery_harness::{Case, Registry, Subject};
+use orrery_harness::property::case_for_test;
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Administration, Case};
+use orrery_search::saved::SavedFailure;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Trigger};
 use orrery_sim::text::quoted_list;
@@ -120,7 +121,7 @@ pub(crate) fn complete(
 ) -> Option<Case> {
     let name = subject.name();
     let Some(test) = case_of(subject) else { return Some(case) };
-    match saved.case_for_test(subject, &test, case) {
+    match case_for_test(saved, subject, &test, case) {
         Ok(case) => Some(Case { protocol: name.into(), ..case }),
         Err(error) => {
             problems.push(Problem::nowhere(format!("this failure does not fit `{name}`: {error}")));

@@ -1,7 +1,7 @@
 //! The table `[saved]`, with which a failure survives a change of the code.
 
-use orrery_harness::Case;
-use orrery_harness::saved::SavedFailure;
+use orrery_run::spec::Case;
+use orrery_search::saved::SavedFailure;
 use serde::Deserialize;
 use serde_json::Value as Json;
 

@@ -70,7 +70,10 @@ impl Algorithm {
     /// The algorithm of `subject` with these parameters, which include the defaults.
     pub fn of(subject: Option<&Subject>, parameters: &Json) -> Self {
         let name = KEYS.iter().find_map(|key| parameters[key].as_str());
-        Self { protocol: subject.map_or("", Subject::name), name: name.map(String::from) }
+        Self {
+            protocol: subject.map_or("", |subject| subject.name()),
+            name: name.map(String::from),
+        }
     }
 
     /// Like [`of`](Self::of), for the parameters that a file states.

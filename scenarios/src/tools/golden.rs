@@ -1,6 +1,6 @@
 //! The golden digests: what the default run of each built-in scenario comes to, on every machine.
 
-use orrery_harness::Report;
+use orrery_run::verdict::Report;
 
 use crate::cases::overrides::Override;
 

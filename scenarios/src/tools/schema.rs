@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use orrery_harness::history::MODELS;
-use orrery_harness::subject::{Registry, Subject};
+use orrery_harness::{Registry, Subject};
+use orrery_run::histories::MODELS;
 
 use crate::cases::experiment::protocol_named;
 use crate::format::keys;
@@ -20,7 +20,7 @@ pub fn schema(registry: &Registry) -> Json {
     for subject in registry.all() {
         cases.push(protocol_case(subject, &mut definitions));
     }
-    let mut protocols: Vec<&str> = registry.all().map(Subject::name).collect();
+    let mut protocols: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     for usual in ["2pc", "gossip"] {
         if protocol_named(usual).is_some_and(|name| protocols.contains(&name)) {
             protocols.push(usual);

@@ -3,7 +3,7 @@
 //! The tutorial copies the protocol from `examples/starter`, which a test of `examples/store` generates from these files.
 //! They cannot be embedded from there, because `cargo package` and `cargo vendor` leave out a folder with a `Cargo.toml`.
 
-use orrery_harness::text::shell_path;
+use orrery_run::text::shell_path;
 
 use crate::support::sources::{git_address, local_sources};
 

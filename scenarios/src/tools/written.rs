@@ -1,8 +1,8 @@
 //! Writes a case as a scenario or a plan file, with everything that was drawn or shrunk, for people to read and keep.
 
-use orrery_harness::saved::SavedFailure;
-use orrery_harness::subject::Registry;
-use orrery_harness::{Case, CaseError, RunOptions};
+use orrery_harness::Registry;
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_search::saved::SavedFailure;
 
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;

@@ -3,12 +3,12 @@
 //! By default each protocol has its smallest scenario and one bug. With `ORRERY_ALL=1` it has all of them.
 
 use orrery_harness::explore::{ExploreOptions, Faults, explore_properties};
-use orrery_harness::hunt::HuntOptions;
-use orrery_harness::properties::PropertyStatus;
 use orrery_harness::report::Failure;
-use orrery_harness::sweep::{SweepOptions, sweep};
 use orrery_harness::{Case, Report, RunOptions, Subject, Verdict};
+use orrery_run::verdict::PropertyStatus;
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, registry};
+use orrery_search::hunt::{HuntOptions, hunt};
+use orrery_search::sweep::{SweepOptions, sweep};
 
 /// Larger scenarios are not explored.
 const NODES: u32 = 16;
@@ -54,12 +54,12 @@ impl Trial<'_> {
 
     fn hunt(&mut self, of_run: Verdict) {
         let options = HuntOptions { seed: 1, events: 1_000, progress: &|_, _| {} };
-        let Some((found, report)) = self.subject.hunt(&self.case, &options).unwrap().found else {
+        let Some((found, report)) = hunt(self.subject, &self.case, &options).unwrap().found else {
             return self
                 .require(of_run != Verdict::Fail, "the run fails, and a hunt finds nothing");
         };
         self.require_failure(&found, &report);
-        let again = self.subject.hunt(&found, &options).unwrap().found;
+        let again = hunt(self.subject, &found, &options).unwrap().found;
         self.require(again.is_some(), "a hunt finds nothing in what a hunt has found");
     }
 

@@ -1,9 +1,9 @@
 //! Moments, the faults that swarms aim at them, and the scenarios that are about one seed.
 
-use orrery_harness::hunt::HuntOptions;
-use orrery_harness::shrink::{ShrinkOptions, Witness, shrink};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Scenario, Token, registry, write_case};
+use orrery_search::hunt::{HuntOptions, hunt};
+use orrery_search::shrink::{ShrinkOptions, Witness, shrink};
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action, Trigger};
 
@@ -128,6 +128,6 @@ fn a_scenario_that_says_that_it_is_about_one_seed_keeps_its_tokens() {
 fn a_hunt_keeps_to_the_fault_model() {
     let case = case_with("election/bully-chaos", Some(1), &[], &[]);
     let options = HuntOptions { seed: 1, events: 20_000, progress: &|_, _| {} };
-    let hunt = registry().get(&case.protocol).unwrap().hunt(&case, &options).unwrap();
+    let hunt = hunt(registry().get(&case.protocol).unwrap(), &case, &options).unwrap();
     assert_eq!(hunt.found.map(|(_, report)| report.violation), None);
 }

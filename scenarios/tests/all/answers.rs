@@ -1,7 +1,7 @@
 //! The tables of known answers: each can be measured, a small part of it is, and a wrong answer is detected.
 
-use orrery_harness::sweep::Column;
 use orrery_scenarios::{Answer, AnswerTable, registry};
+use orrery_search::sweep::Column;
 
 use crate::known_answers::support::measure;
 use crate::support::case;

@@ -5,8 +5,8 @@
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_explain::events::{Mark, MarkKind};
 use orrery_harness::Case;
-use orrery_harness::marks::{Mark, MarkKind};
 use orrery_harness::session::{Row, RowKind};
 use orrery_scenarios::{Catalogue, Golden, registry};
 use orrery_sim::plan::{Action, Item, Target, Trigger};

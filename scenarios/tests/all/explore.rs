@@ -5,7 +5,8 @@ use std::sync::Arc;
 use orrery_harness::explore::{
     Exploration, ExploreOptions, Explored, Faults, Finding, Resources, explore_rising, explore_with,
 };
-use orrery_harness::{Case, Definition, Report, RunOptions, Verdict};
+use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_run::protocol::Definition;
 use orrery_scenarios::{Catalogue, Override, PlanFile, Token, registry};
 
 use crate::support::{case, case_of};

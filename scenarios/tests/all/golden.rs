@@ -93,7 +93,7 @@ fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
     all.sort_by_key(events_of);
     let registry = registry();
     let built_in = registry.all().filter(|subject| !subject.runs_programs());
-    let mut missing: Vec<&str> = built_in.map(orrery_harness::Subject::name).collect();
+    let mut missing: Vec<&str> = built_in.map(|subject| subject.name()).collect();
     for golden in all {
         let scenario = crate::support::load(golden.scenario());
         let part = golden.part();

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Coverage, Found, Method, Search, Unvisited};
-use orrery_harness::properties::PropertyKind;
-use orrery_harness::shrink::{ShrinkOptions, shrink};
-use orrery_harness::sweep::Shard;
+use orrery_harness::hunt::{Coverage, Method};
 use orrery_harness::{Case, CaseError};
+use orrery_run::verdict::PropertyKind;
 use orrery_scenarios::{Catalogue, Worlds, registry};
+use orrery_search::hunt::{Found, Search, Unvisited};
+use orrery_search::shrink::{ShrinkOptions, shrink};
+use orrery_search::sweep::Shard;
 use orrery_sim::plan::Action;
 
 use crate::support::{case_of, case_with};

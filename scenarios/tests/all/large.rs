@@ -1,7 +1,7 @@
 //! Runs with many nodes. Each would take gigabytes if it kept something for each pair of nodes.
 
-use orrery_harness::subject::Conclusion;
 use orrery_harness::{RunOptions, Verdict};
+use orrery_run::Conclusion;
 use orrery_scenarios::registry;
 
 use crate::support::{case, run};

@@ -1,9 +1,9 @@
 //! Goals that must stay true or recur, and the facts of missed goals.
 
-use orrery_harness::hunt::HuntOptions;
-use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Catalogue, registry, write_case};
+use orrery_search::hunt::{HuntOptions, hunt};
+use orrery_search::shrink::{ShrinkOptions, shrink};
 use orrery_sim::SimTime;
 
 use crate::support::{case_of, run};
@@ -112,7 +112,7 @@ fn a_hunt_demands_it_only_after_the_faults() {
         let goal =
             format!(r#"when = "complete", after = "quiet", within = "{within}", recurs = true"#);
         let options = HuntOptions { seed: 1, events: 60_000, progress: &|_, _| {} };
-        registry().get("raft").unwrap().hunt(&case(swarm, &goal).unwrap(), &options).unwrap().found
+        hunt(registry().get("raft").unwrap(), &case(swarm, &goal).unwrap(), &options).unwrap().found
     };
     assert!(hunt("3s").is_none());
     // An election takes longer.
@@ -125,7 +125,9 @@ fn a_hunt_accepts_a_goal_that_stays_true_while_all_nodes_are_idle() {
     let scenario = Catalogue::builtin().load("two-phase-commit/chaos").unwrap();
     let case = scenario.case(&registry(), None, &[], &[]).unwrap();
     let options = HuntOptions { seed: 1, events: 20_000, progress: &|_, _| {} };
-    assert!(registry().get(&case.protocol).unwrap().hunt(&case, &options).unwrap().found.is_none());
+    assert!(
+        hunt(registry().get(&case.protocol).unwrap(), &case, &options).unwrap().found.is_none()
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Whether enough nodes are up depends on the recorded members, and not on those that a node believes in.
 
-use orrery_harness::standing::{Obstacle, Stall};
+use orrery_explain::report::{Obstacle, Stall};
 use orrery_scenarios::registry;
 
 use crate::support::case_of;

@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use orrery_harness::definition::{self, Definition};
-use orrery_harness::{Case, RunOptions, Runner, Testable};
+use orrery_harness::{Case, RunOptions, Testable};
 use orrery_protocols::multi_paxos::MultiPaxos;
 use orrery_protocols::raft::Raft;
+use orrery_run::protocol::{Definition, definition, erased};
+use orrery_run::runner::Runner;
 use orrery_sim::registration::NoteEntry;
 use orrery_sim::{Registration, WorldRef, erased};
 
@@ -20,7 +21,7 @@ fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Opt
     let configured = definition.with(&case.parameters).expect("the parameters are right");
     assert!(configured.summarize().is_some(), "{} summarizes no node", configured.name());
     let run = format!("{} of seed {} with {:?}", case.scenario, case.seed, case.bugs);
-    let known = definition::erased(Arc::clone(definition));
+    let known = erased(Arc::clone(definition));
     let mut runner = Runner::new(&*known, case, &RunOptions::default()).expect("it can be run");
     let mut always = erased::panel(configured.monitors(runner.case().nodes), None);
     let checked = runner.monitors().names();
@@ -53,7 +54,7 @@ fn compare<N: Testable>(definition: &Arc<dyn Definition<N>>, case: &Case) -> Opt
 /// Runs some seeds without a bug, and one with each bug. The scenarios share the bugs among them. Returns how many of
 /// the bugs violated a rule.
 fn all<R: Registration>(scenarios: &[&str]) -> usize {
-    let definition = definition::definition::<R>();
+    let definition = definition::<R>();
     let mut caught = 0;
     for (turn, name) in scenarios.iter().enumerate() {
         let case = case(name, &[]);

@@ -3,8 +3,9 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use orrery_harness::figure::{Grid, Layout};
-use orrery_harness::{Case, Mark, Session};
+use orrery_explain::events::Mark;
+use orrery_explain::figure::{Grid, Layout};
+use orrery_harness::{Case, Session};
 use orrery_scenarios::{Catalogue, Override, Scenario, registry};
 
 use crate::support::{case, case_of};

@@ -1,6 +1,7 @@
 //! An option of a built-in protocol does what it says, or is refused.
 
-use orrery_harness::{Case, Report, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_run::runner::Runner;
 use orrery_scenarios::{Catalogue, registry, write_case};
 use orrery_sim::Topology;
 

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::case::RunOptions;
-use orrery_harness::definition::{definition, erased};
-use orrery_harness::recording::{self, Line, Part, RecordedSession, Recorder, Retained, Source};
+use orrery_explain::recording::{self, Line, Part, RecordedSession, Recorder, Retained, Source};
 use orrery_harness::session::{NodeView, WorldView};
 use orrery_harness::{Case, Session, Verdict};
 use orrery_protocols::ping::Ping;
+use orrery_run::protocol::{definition, erased};
+use orrery_run::spec::RunOptions;
 use orrery_scenarios::registry;
 use orrery_sim::plan::{Action, Behaviour, DiskFault, Item, Target, Trigger};
 use orrery_sim::{Correction, Duration, Law, Probability, SimTime, WallClock};

@@ -1,9 +1,9 @@
 //! A shrunk run is a readable scenario that fails in the same way.
 
 use orrery_harness::counterexample::Counterexample;
-use orrery_harness::shrink::{Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Scenario, registry, write_case};
+use orrery_search::shrink::{Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with};
 
 use crate::support::{PLANTED_RUNS, PlantedRun, case, case_of, case_with, run};
 
@@ -67,7 +67,7 @@ fn expect_fair_runs(knowledge: Knowledge) {
         }
         let subject = registry.get(&case.protocol).unwrap();
         let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
-        let runs = (events / report.events).clamp(12, orrery_harness::shrink::RUNS);
+        let runs = (events / report.events).clamp(12, orrery_search::shrink::RUNS);
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
         let small = shrink_with(subject, case, &options, knowledge, &|| false)
             .unwrap_or_else(|e| panic!("{line}: {e}"));

@@ -1,6 +1,7 @@
 //! The invariants that take one line, on the built-in protocols.
 
-use orrery_harness::{RunOptions, Runner, Verdict};
+use orrery_harness::{RunOptions, Verdict};
+use orrery_run::runner::Runner;
 use orrery_scenarios::{registry, write_case};
 
 use crate::support::{case, case_of, case_with, run, sweep};

@@ -3,9 +3,10 @@
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use orrery_harness::sweep::{SweepOptions, SweepReport};
+use orrery_harness::sweep::SweepReport;
 use orrery_harness::{Case, Report, RunOptions};
 use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry};
+use orrery_search::sweep::SweepOptions;
 
 /// A scenario of the catalogue, or a file.
 pub(crate) fn load(name: &str) -> Scenario {
@@ -82,5 +83,5 @@ pub(crate) fn sweep(case: &Case, seeds: Range<u64>) -> SweepReport {
         SweepOptions { jobs: 0, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let registry = registry();
     let subject = registry.get(&case.protocol).unwrap();
-    orrery_harness::sweep::sweep(subject, case, &|seed| seed.to_string(), seeds, &options).unwrap()
+    orrery_search::sweep::sweep(subject, case, &|seed| seed.to_string(), seeds, &options).unwrap()
 }

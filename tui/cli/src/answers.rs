@@ -2,10 +2,10 @@
 
 use std::fmt::Write;
 
-use orrery_harness::sweep::{Summary, SweepOptions, sweep};
-use orrery_harness::text::shell_path;
-use orrery_harness::words::grouped;
+use orrery_run::text::shell_path;
 use orrery_scenarios::{Answer, AnswerRow, AnswerTable, Override, shell_word};
+use orrery_search::sweep::{Summary, SweepOptions, sweep};
+use orrery_sim::internal::grouped;
 use serde_json::{Value as Json, json};
 
 use super::args::{self, Which};

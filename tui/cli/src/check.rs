@@ -9,11 +9,11 @@ use orrery_check::file::{self, Asked, Judged, Summary};
 use orrery_check::finding::Finding;
 use orrery_check::formats::{Format, typed};
 use orrery_check::subject::{Options, subjects};
-use orrery_harness::Verdict;
-use orrery_harness::internal::write_file;
-use orrery_harness::properties::{Checklist, PropertyKind};
 #[cfg(feature = "builtin")]
 use orrery_process::maelstrom::{Workload, recorded};
+use orrery_run::checks::Checklist;
+use orrery_run::files::write_file;
+use orrery_run::verdict::{PropertyKind, Verdict};
 use serde::Serialize;
 
 use super::args::{Check, ExpectedFinding};

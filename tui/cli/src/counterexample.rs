@@ -2,8 +2,9 @@
 
 use std::io;
 
-use orrery_harness::Verdict;
-use orrery_harness::counterexample::{Counterexample, Ink, Page, Style};
+use orrery_explain::counterexample::{Counterexample, Page, Style};
+use orrery_explain::trace::Ink;
+use orrery_run::verdict::Verdict;
 
 use super::environment;
 use super::output::{Output, Tone};
@@ -31,7 +32,7 @@ const fn tone_of(ink: Ink) -> Tone {
         Ink::Input => Tone::Input,
         Ink::Fault => Tone::Fault,
         Ink::Cited => Tone::Bad,
-        _ => Tone::Faint,
+        Ink::Faint => Tone::Faint,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::text::shell_path;
+use orrery_run::text::shell_path;
 
 pub(super) use orrery_debugger::arguments::value;
 pub(super) use orrery_debugger::terminal::state_folder;

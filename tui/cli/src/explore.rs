@@ -1,16 +1,16 @@
 //! `orrery explore`: explores every state that the nodes of a scenario can reach.
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::explore::{
+use orrery_explain::counterexample::Counterexample;
+use orrery_harness::Subject;
+use orrery_run::spec::{Case, CaseError};
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{PropertyResult, PropertyStatus, Report, Verdict};
+use orrery_search::explore::{
     Exploration, ExploreOptions, Explored, Faults, Order, Progress, Resources, SearchBounds,
     explore_rising, explore_rising_from, explore_steps_with, explore_with,
 };
-use orrery_harness::properties::{PropertyResult, PropertyStatus};
-use orrery_harness::shrink::{Deadline, ShrinkOptions, TIME_LIMIT, shrink_until};
-use orrery_harness::text::shell_path;
-use orrery_harness::words::counted;
-use orrery_harness::words::grouped;
-use orrery_harness::{Case, CaseError, Report, Subject, Verdict};
+use orrery_search::shrink::{Deadline, ShrinkOptions, TIME_LIMIT, shrink_until};
+use orrery_sim::internal::{counted, grouped};
 use orrery_sim::text::in_seconds;
 use serde::Serialize;
 
@@ -327,7 +327,7 @@ fn label(explored: &Explored, property: &PropertyResult) -> &'static str {
         PropertyStatus::Violated => "violated",
         PropertyStatus::Held => "held",
         _ if explored.is_complete && !property.is_required => "left to runs",
-        _ => "not checked",
+        PropertyStatus::NotChecked => "not checked",
     }
 }
 

@@ -9,8 +9,9 @@ use orrery_debugger::export::{
     ExportError, Format, animation, export as write_export, press_all, screenshot, sequence,
 };
 use orrery_debugger::model::{Model, Settings};
-use orrery_harness::internal::CountingWriter;
-use orrery_harness::{Session, write_atomically};
+use orrery_explain::recording::CountingWriter;
+use orrery_explain::session::Session;
+use orrery_run::files::write_atomically;
 
 use super::args::{Export, Which};
 use super::file_kind::FileKind;

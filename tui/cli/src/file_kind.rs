@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-use orrery_harness::recording::Reader;
+use orrery_explain::recording::Reader;
 use orrery_scenarios::{PlanFile, Scenario, read_text};
 
 /// So many bytes at the start of a file show its kind. The first entry of a history can be long.

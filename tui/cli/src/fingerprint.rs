@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::Path;
 
-use orrery_harness::{Case, Subject, digest_of_bytes};
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
+use orrery_run::support::digest_of_bytes;
 
 use super::output::Output;
 use super::{Cli, CliError};

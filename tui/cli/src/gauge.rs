@@ -5,11 +5,10 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
 use orrery_debugger::terminal;
-use orrery_harness::internal::{Gauge, Position};
-use orrery_harness::words::{counted, seconds};
+use orrery_run::spec::{Gauge, Position, RunOptions};
+use orrery_sim::internal::{counted, seconds};
 
 use super::output::bar;
-use orrery_harness::RunOptions;
 
 /// A shorter run shows nothing.
 const DELAY: Duration = Duration::from_secs(2);

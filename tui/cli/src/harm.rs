@@ -8,11 +8,10 @@
 
 use std::io;
 
-use orrery_harness::internal::InnerViolation;
-use orrery_harness::progress::seconds;
-use orrery_harness::properties::PropertyResult;
-use orrery_harness::text::shell_word;
-use orrery_harness::{Report, Verdict};
+use orrery_explain::report::InnerViolation;
+use orrery_run::text::shell_word;
+use orrery_run::verdict::{PropertyResult, Report, Verdict};
+use orrery_sim::internal::seconds;
 use orrery_sim::{Bug, SimTime};
 
 use super::bugs::harms::{self, KnownHarm, ignoring};

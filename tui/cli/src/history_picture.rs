@@ -1,6 +1,6 @@
 //! Draws the operations of a wrong history, with the leaders, partitions and outages at that time.
 
-use orrery_harness::Report;
+use orrery_run::verdict::Report;
 
 use super::CliError;
 use super::meanwhile::Meanwhile;

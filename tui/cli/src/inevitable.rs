@@ -1,8 +1,8 @@
 //! `orrery inevitable`: finds out when a failure became inevitable.
 
-use orrery_harness::inevitable::{Inevitability, Moment, decider, inevitability};
-use orrery_harness::report::Failure;
-use orrery_harness::why;
+use orrery_explain::inevitable::{Inevitability, Moment, decider, inevitability};
+use orrery_explain::session::why;
+use orrery_run::verdict::Failure;
 use orrery_sim::SimTime;
 
 use super::args::Inevitable;

@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use orrery_harness::Session;
-use orrery_harness::session::Row;
-use orrery_harness::text::shell_path;
+use orrery_explain::events::Row;
+use orrery_explain::session::Session;
+use orrery_run::text::shell_path;
 use orrery_scenarios::lesson::{Answer, Kind, Prepared, Question, Step, Stop, paragraphs};
 
 use super::CliError;
@@ -71,7 +71,7 @@ fn what(row: &Row) -> String {
 fn happened(text: &mut String, session: &dyn Session, from: u64, to: u64) {
     let is_landmark = |event: &u64| {
         let mark = event.checked_sub(1).and_then(|place| session.marks().get(place as usize));
-        mark.is_some_and(orrery_harness::Mark::is_landmark)
+        mark.is_some_and(orrery_explain::events::Mark::is_landmark)
     };
     let events: Vec<u64> = (from + 1..to).filter(is_landmark).collect();
     let older = events.len().saturating_sub(TOLD);

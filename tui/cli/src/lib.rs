@@ -70,8 +70,10 @@ use std::process::ExitCode;
 
 use clap::FromArgMatches;
 use orrery_harness::property::PropertyTest;
-use orrery_harness::text::shown;
-use orrery_harness::{Registry, Subject, Testable, Verdict};
+use orrery_harness::{Registry, Subject};
+use orrery_run::protocol::Testable;
+use orrery_run::text::shown;
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::Catalogue;
 use orrery_sim::Registration;
 
@@ -153,14 +155,14 @@ impl From<orrery_scenarios::ScenarioErrors> for CliError {
     }
 }
 
-impl From<orrery_harness::recording::RecordingError> for CliError {
-    fn from(error: orrery_harness::recording::RecordingError) -> Self {
+impl From<orrery_explain::recording::RecordingError> for CliError {
+    fn from(error: orrery_explain::recording::RecordingError) -> Self {
         Self::Input(error.to_string())
     }
 }
 
-impl From<orrery_harness::CaseError> for CliError {
-    fn from(error: orrery_harness::CaseError) -> Self {
+impl From<orrery_run::spec::CaseError> for CliError {
+    fn from(error: orrery_run::spec::CaseError) -> Self {
         Self::Input(error.to_string())
     }
 }

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
 use orrery_scenarios::topics::{Entry, Index, Kind};
 use orrery_scenarios::{Catalogue, did_you_mean};
 use serde::Serialize;

@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use clap::{Arg, Args, Subcommand};
-use orrery_harness::session::{EffectKind, Row, RowKind};
+use orrery_explain::events::{Row, RowKind};
+use orrery_run::notation::EffectKind;
 use orrery_sim::step::Arrival;
 
 use super::args::{Run, Tui, Which};

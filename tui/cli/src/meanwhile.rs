@@ -4,9 +4,7 @@
 use std::collections::BTreeMap;
 
 use orrery_check::picture::Band;
-use orrery_harness::marks::leads;
-use orrery_harness::session::{Row, RowKind};
-use orrery_harness::{FaultWord, Mark, MarkKind};
+use orrery_explain::events::{FaultWord, Mark, MarkKind, Row, RowKind, leads};
 use orrery_sim::NodeId;
 use orrery_sim::plan::NodeChange;
 use orrery_sim::step::LinkSet;

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::NewFiles;
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_run::files::NewFiles;
+use orrery_run::text::{shell_path, shell_word};
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
 use super::args::{New, NewScenario, NewWhat};

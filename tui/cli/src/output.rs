@@ -10,7 +10,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use orrery_debugger::terminal;
 use orrery_debugger::text::Line;
 use orrery_debugger::theme;
-use orrery_harness::text::{shown, shown_json};
+use orrery_run::text::{shown, shown_json};
 use serde::Serialize;
 
 use super::{CliError, Exit};

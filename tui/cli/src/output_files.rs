@@ -5,7 +5,7 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::check_writable;
+use orrery_run::files::check_writable;
 
 use super::file_kind::FileKind;
 use super::output::Output;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use orrery_harness::Report;
-use orrery_harness::text::one_line;
+use orrery_run::text::one_line;
+use orrery_run::verdict::Report;
 use orrery_scenarios::significant;
 use orrery_sim::registration::Statistic;
 

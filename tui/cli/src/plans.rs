@@ -5,9 +5,9 @@ use std::path::Path;
 
 use orrery_debugger::model::Model;
 use orrery_debugger::{Saved, last_change, played_overrides};
-use orrery_harness::Case;
-use orrery_harness::internal::{write_file, write_under_free_name};
-use orrery_harness::text::shell_path;
+use orrery_run::files::{write_file, write_under_free_name};
+use orrery_run::spec::Case;
+use orrery_run::text::shell_path;
 use orrery_scenarios::internal::for_stored_overrides;
 use orrery_scenarios::{Catalogue, Override, PlanFile, Token};
 use orrery_sim::real::fingerprint;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use orrery_harness::recording::{
+use orrery_explain::recording::{
     Comparison, Difference, Likeness, OtherValue, Reader, RecordingEnd, Source, engine,
 };
 use orrery_scenarios::{Revised, Token};

@@ -28,7 +28,7 @@ pub(super) fn replay(
     }
     // Ctrl-C belongs to the debugger, which would otherwise share the terminal with the shell.
     #[cfg(unix)]
-    orrery_harness::internal::set_signal_ignored(signal_hook::consts::SIGINT, true);
+    orrery_run::files::set_signal_ignored(signal_hook::consts::SIGINT, true);
     let status = command.status().map_err(|error| {
         CliError::Input(format!("cannot start `{}`: {error}", command.get_program().display()))
     })?;

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use orrery_harness::host::Hosting;
-use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
-use orrery_harness::text::shell_path;
-use orrery_harness::{Case, Registry, Subject};
+use orrery_explain::recording::{self, RecordedSession, RecordingHeader, Source};
+use orrery_harness::{Registry, Subject};
+use orrery_run::protocol::host::Hosting;
+use orrery_run::spec::Case;
+use orrery_run::text::shell_path;
 use orrery_scenarios::internal::{Expansion, expand, recorded_scenario, recorded_swarm};
 use orrery_scenarios::{Fitted, Override, PlanFile, Scenario, Token};
 
@@ -29,7 +30,7 @@ pub(super) struct Resolved {
     /// How the nodes run, if they are programs.
     pub hosting: Option<Hosting>,
     /// How the scenario fits the code, if it is a saved failure.
-    pub fit: Option<orrery_harness::saved::Fit>,
+    pub fit: Option<orrery_search::saved::Fit>,
     /// The mistakes in a file or a token that do not keep it from running.
     pub notes: Vec<String>,
     /// The scenario with all options expanded, for a recording.
@@ -226,7 +227,7 @@ pub(super) fn recorded(
             shell_path(path)
         )));
     }
-    if header.parameters[orrery_harness::host::REAL_TIME] == true {
+    if header.parameters[orrery_run::protocol::host::REAL_TIME] == true {
         let open = format!("`orrery tui {}` opens it", shell_path(path));
         return Err(CliError::Input(format!(
             "{path} cannot be replayed: {REAL_TIME}. {open}.\n{TURNS}"
@@ -279,7 +280,7 @@ pub(super) fn unknown_protocol(cli: &Cli, protocol: &str) -> Option<String> {
     if cli.registry.get(protocol).is_some() {
         return None;
     }
-    let known: Vec<&str> = cli.registry.all().map(Subject::name).collect();
+    let known: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
     let known = known.join(", ");
     Some(format!(
         "this program does not have the protocol `{protocol}`; it has {known}, and others come with `orrery::Cli::builtin().with(..)`"

@@ -4,15 +4,16 @@ use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use orrery_check::formats;
-use orrery_harness::internal::{Explained, Narrative, NewFiles};
-use orrery_harness::progress::Progress;
-use orrery_harness::properties::PropertyResult;
-use orrery_harness::recording::{self, Recorder};
-use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
-use orrery_harness::text::shell_path;
-use orrery_harness::words::grouped;
-use orrery_harness::{Report, RunOptions, Verdict, write_atomically};
+use orrery_explain::recording::{self, Recorder};
+use orrery_explain::report::{Explained, Narrative, Progress};
+use orrery_run::files::{NewFiles, write_atomically};
+use orrery_run::runner::Runner;
+use orrery_run::spec::RunOptions;
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{PropertyResult, Report, Verdict};
 use orrery_scenarios::internal::Trial;
+use orrery_search::shrink::{Deadline, Stop, TIME_LIMIT};
+use orrery_sim::internal::grouped;
 use serde::Serialize;
 
 use super::args::{Run, Tui};
@@ -23,7 +24,6 @@ use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
 use super::telling::{self, Telling, is_experiment};
 use super::{Cli, CliError, Exit, environment, gauge};
-use orrery_harness::Runner;
 
 /// A report, with additional data from the command.
 #[derive(Serialize)]
@@ -339,7 +339,7 @@ fn tell_checks(resolved: &Resolved, history: &Path, output: &mut Output) -> Resu
 pub(super) fn cancel_on_interrupt(resolved: &Resolved) {
     if resolved.is_real_time() {
         #[cfg(feature = "builtin")]
-        orrery_harness::internal::cancel_on_interrupt(orrery_process::cancellation());
+        orrery_run::files::cancel_on_interrupt(orrery_process::cancellation());
     }
 }
 
@@ -368,7 +368,7 @@ fn write_history(resolved: &Resolved, path: &Path) -> Result<usize, CliError> {
     clippy::cast_precision_loss,
     reason = "an integer becomes a printed decimal here"
 )]
-pub(super) fn in_unit(measured: &orrery_harness::report::Measured) -> f64 {
+pub(super) fn in_unit(measured: &orrery_run::verdict::Measured) -> f64 {
     measured.value as f64 / measured.scale as f64
 }
 

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::Case;
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::internal::{write_file, write_under_free_name};
-use orrery_harness::saved::{Fit, SavedFailure};
-use orrery_harness::text::shell_path;
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::files::{write_file, write_under_free_name};
+use orrery_run::spec::Case;
+use orrery_run::text::shell_path;
 use orrery_scenarios::{Fitted, Scenario, Token, write_case};
+use orrery_search::saved::{Fit, SavedFailure};
 
 use super::output_files::{cannot_write, numbered};
 use super::resolve::Resolved;

@@ -2,8 +2,8 @@
 
 use std::io;
 
-use orrery_harness::Report;
-use orrery_harness::text::{one_line, shell_path, shell_word};
+use orrery_run::text::{one_line, shell_path, shell_word};
+use orrery_run::verdict::Report;
 use orrery_scenarios::{Outcome, Scenario, Setting};
 
 use super::output::Output;

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use orrery_harness::RunOptions;
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::recording::Reader;
-use orrery_harness::report::FailureKind;
-use orrery_harness::shrink::{self, Deadline, ShrinkOptions, Shrunk, Size, Stop};
-use orrery_harness::text::shell_path;
-use orrery_harness::words::grouped;
+use orrery_explain::counterexample::Counterexample;
+use orrery_explain::recording::Reader;
+use orrery_run::spec::RunOptions;
+use orrery_run::text::shell_path;
+use orrery_run::verdict::FailureKind;
+use orrery_search::shrink::{self, Deadline, ShrinkOptions, Shrunk, Size, Stop};
+use orrery_sim::internal::grouped;
 use serde::Serialize;
 
 use super::args::Shrink;

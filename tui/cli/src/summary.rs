@@ -2,18 +2,16 @@
 
 use std::io;
 
-use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use orrery_harness::report::Failure;
-use orrery_harness::session::Header;
-use orrery_harness::text::one_line;
-use orrery_harness::words::grouped;
-use orrery_harness::{Report, Verdict};
+use orrery_explain::session::Header;
+use orrery_run::text::one_line;
+use orrery_run::verdict::{Failure, PropertyKind, PropertyResult, PropertyStatus, Report, Verdict};
+use orrery_sim::internal::grouped;
 use orrery_sim::text::{in_seconds, plural};
 
 use super::output::{Output, Tone};
 use super::resolve::Resolved;
 
-pub(super) use orrery_harness::words::counted;
+pub(super) use orrery_sim::internal::counted;
 
 /// What is being told.
 pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
@@ -274,7 +272,7 @@ fn why_not_checked(result: &PropertyResult) -> Option<&str> {
 
 /// The statistics that the scenario names.
 fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
-    let known = orrery_harness::sweep::Column::all(&resolved.subject, &resolved.case.parameters);
+    let known = orrery_search::sweep::Column::all(&resolved.subject, &resolved.case.parameters);
     let shown = |name: &String| {
         let unit = &known.iter().find(|statistic| statistic.name == *name)?.unit;
         let measured = report.stats.get(name)?;

@@ -5,14 +5,13 @@
 
 use std::io;
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::internal::{self, Narrative, Page};
-use orrery_harness::progress::{Answer, Question};
-use orrery_harness::properties::PropertyResult;
-use orrery_harness::report::{Failure, FailureKind};
-use orrery_harness::session::Header;
-use orrery_harness::standing::{Obstacle, Stall};
-use orrery_harness::{Report, Verdict};
+use orrery_explain::counterexample::Counterexample;
+use orrery_explain::events::words::describe_network;
+use orrery_explain::report::{self, Narrative, Obstacle, Page, Stall};
+use orrery_explain::session::Header;
+use orrery_run::verdict::{
+    Answer, Failure, FailureKind, PropertyResult, Question, Report, Verdict,
+};
 use orrery_scenarios::Override;
 
 use super::counterexample::{self, COMMAND_ROWS};
@@ -82,7 +81,7 @@ fn constant_network(resolved: &Resolved) -> Option<String> {
         return None;
     }
     let latency = is_chosen("latency").then_some(&links.default.latency);
-    internal::describe_network(latency, links.default.loss)
+    describe_network(latency, links.default.loss)
 }
 
 /// What the run has not checked, including the faults that did nothing.
@@ -234,7 +233,7 @@ impl Telling<'_> {
         if let Some(page) = page.filter(|page| !page.story.is_empty()) {
             output.line("")?;
             for (tone, row) in &page.story {
-                output.line(if *tone == internal::Tone::Fault {
+                output.line(if *tone == report::Tone::Fault {
                     output.paint(Tone::Fault, row)
                 } else {
                     row.clone()

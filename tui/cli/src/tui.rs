@@ -8,12 +8,13 @@ use std::rc::Rc;
 use orrery_debugger::model::{Model, Settings};
 use orrery_debugger::picker::Picker;
 use orrery_debugger::{self as debugger, terminal};
-use orrery_harness::internal::{NewFiles, write_under_free_name};
-use orrery_harness::recording::{self, RecordedSession};
-use orrery_harness::sweep::is_progress;
-use orrery_harness::{Case, Session};
+use orrery_explain::recording::{self, RecordedSession};
+use orrery_explain::session::Session;
+use orrery_run::files::{NewFiles, write_under_free_name};
+use orrery_run::spec::Case;
 use orrery_scenarios::Token;
 use orrery_scenarios::lesson::Lesson;
+use orrery_search::sweep::is_progress;
 
 use super::args::{Class, Tui, Which};
 use super::experiments::Interpreter;

@@ -4,10 +4,10 @@ use std::ops::Range;
 use std::path::Path;
 use std::process::Command;
 
-use orrery_harness::RunOptions;
-use orrery_harness::determinism::{Determinism, Trace, first_difference, verify as verify_twice};
-use orrery_harness::words::grouped;
+use orrery_explain::determinism::{Determinism, Trace, first_difference, verify as verify_twice};
+use orrery_run::spec::RunOptions;
 use orrery_scenarios::Golden;
+use orrery_sim::internal::grouped;
 use serde::Serialize;
 
 use super::args::{Seeds, Verify, Which};
@@ -150,7 +150,7 @@ fn one(resolved: &Resolved, arguments: &Verify) -> Result<Outcome, CliError> {
             return Ok(Outcome::Differs { event, facts, program: None });
         }
     };
-    let first = resolved.subject.trace(case, 0..0)?;
+    let first = Trace::of(&resolved.subject, case, 0..0)?;
     let mut checked = vec!["twice in this process"];
     if !arguments.in_process {
         let program = std::env::current_exe()
@@ -181,7 +181,7 @@ fn difference(
         return Ok(None);
     }
     let here = |events: Range<u64>| -> Result<Trace, CliError> {
-        Ok(resolved.subject.trace(&resolved.case, events)?)
+        Ok(Trace::of(&resolved.subject, &resolved.case, events)?)
     };
     let found = first_difference(here, |events| trace_of(program, token, &events))?;
     let (event, program) = (found.as_ref().map_or(0, |found| found.event), program.display());
@@ -213,6 +213,6 @@ fn trace_of(program: &Path, token: &str, events: &Range<u64>) -> Result<Trace, C
 
 /// Prints what another process asked for.
 fn print(resolved: &Resolved, events: Range<u64>, output: &mut Output) -> Result<(), CliError> {
-    let trace = resolved.subject.trace(&resolved.case, events)?;
+    let trace = Trace::of(&resolved.subject, &resolved.case, events)?;
     Ok(output.json(&trace)?)
 }

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use orrery_debugger::Place;
 use orrery_debugger::model::{Model, Settings};
 use orrery_debugger::with_node;
-use orrery_harness::session::{EffectKind, Row, RowKind};
-use orrery_harness::{Session, why};
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::session::{Session, why};
+use orrery_run::notation::EffectKind;
 use serde_json::json;
 
 use super::args::Why;

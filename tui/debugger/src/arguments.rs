@@ -1,6 +1,6 @@
 //! The arguments of a run, as a person would type them.
 
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_run::text::{shell_path, shell_word};
 use orrery_scenarios::{Override, Scenario};
 
 /// The arguments of `orrery run` and `orrery tui` for this run.

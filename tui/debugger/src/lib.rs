@@ -48,9 +48,9 @@ use std::io;
 use std::path::Path;
 use std::rc::Rc;
 
-use orrery_harness::session::Session;
-use orrery_harness::sweep::{Follower, ProgressError, is_progress};
+use orrery_explain::session::Session;
 use orrery_scenarios::lesson::Prepared;
+use orrery_search::sweep::{Follower, ProgressError, is_progress};
 
 use app::{Console, drive};
 use dashboard::{Dashboard, FAILURES};

@@ -175,7 +175,7 @@ fn tables_of_protocol(name: &str) -> String {
 #[test]
 fn every_protocol_has_its_current_tables() {
     let mut shown = assert_current("protocol", tables_of_protocol);
-    let mut all: Vec<&str> = protocols().map(Subject::name).collect();
+    let mut all: Vec<&str> = protocols().map(|subject| subject.name()).collect();
     shown.sort();
     all.sort_unstable();
     assert_eq!(

@@ -2,7 +2,7 @@
 
 use orrery::harness::{Testable, Verdict};
 use orrery::prelude::*;
-use orrery_harness::saved::SavedFailure;
+use orrery_search::saved::SavedFailure;
 
 /// For "yes", the tool must catch a wrong node and pass its right twin. For "refused", it must give a reason. A dash means that no
 /// command or function combines the two. `docs/test/fit.md` tells users about the cells that are not "yes".

@@ -4,7 +4,7 @@ use orrery::node::*;
 use orrery::prelude::*;
 use orrery_harness::Verdict;
 use orrery_harness::explore::ExploreOptions;
-use orrery_harness::never::Never;
+use orrery_run::spec::Never;
 use orrery_sim::figure::Sketch;
 
 /// It counts its timers.

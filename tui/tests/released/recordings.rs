@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use orrery_explain::recording::{Comparison, Likeness, Line, Reader, RecordedSession, Source};
 use orrery_harness::Session;
-use orrery_harness::recording::{Comparison, Likeness, Line, Reader, RecordedSession, Source};
 use orrery_scenarios::internal::recorded_scenario;
 use orrery_scenarios::registry;
 use orrery_sim::plan::ActionKind;

@@ -168,7 +168,7 @@ fn no_headline_of_free_play_tells_of_an_arrival_too_early_or_twice() {
             for sentence in model.sentences_at(event) {
                 if sentence.text.contains(" receives from ") {
                     let kind = model.mark(event).unwrap().kind;
-                    assert!(matches!(kind, orrery_harness::MarkKind::Arrive(_)), "{shown}");
+                    assert!(matches!(kind, orrery_explain::events::MarkKind::Arrive(_)), "{shown}");
                     assert!(model.is_told(event));
                     arrivals += 1;
                 }

@@ -13,9 +13,8 @@ use orrery_debugger::model::Settings;
 use orrery_debugger::update::Command;
 use orrery_debugger::{Files, Options};
 use orrery_harness::Verdict;
-use orrery_harness::sweep::{
-    FailedSeed, FamilyOfRuns, ProgressError, Reached, Shard, SweepHeader, SweepReport,
-};
+use orrery_harness::sweep::SweepReport;
+use orrery_search::sweep::{FailedSeed, FamilyOfRuns, ProgressError, Reached, Shard, SweepHeader};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

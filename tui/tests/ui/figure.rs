@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use orrery_debugger::export::{Format, export};
 use orrery_debugger::model::{Model, Settings};
-use orrery_harness::figure::{Figure, Layout, NodeFigure};
-use orrery_harness::recording::{self, RecordedSession, Source};
+use orrery_explain::figure::{Figure, Layout, NodeFigure};
+use orrery_explain::recording::{self, RecordedSession, Source};
 use orrery_scenarios::{Catalogue, Override, registry};
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Sketch, Slot, Stage, Tone};

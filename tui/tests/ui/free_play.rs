@@ -1,7 +1,7 @@
 //! Free play, the lack of progress, settings and folding.
 
 use orrery_debugger::model::{Model, Settings};
-use orrery_harness::standing::Stall;
+use orrery_explain::report::Stall;
 
 use super::support::live::{choose, make_all, opened, status};
 use super::support::screens::{keys, screen};

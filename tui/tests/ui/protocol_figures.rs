@@ -1,7 +1,7 @@
 //! The figures and labels that the protocols declare.
 
+use orrery_explain::figure::Layout;
 use orrery_harness::Session;
-use orrery_harness::figure::Layout;
 use orrery_harness::session::RowKind;
 use orrery_scenarios::{Catalogue, Override, registry};
 

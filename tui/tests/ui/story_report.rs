@@ -7,7 +7,7 @@ use orrery_debugger::app::App as _;
 use orrery_debugger::model::Model;
 use orrery_debugger::mouse::{Gesture, Mouse};
 use orrery_debugger::theme::ThemeName;
-use orrery_harness::timeline::TrackKind;
+use orrery_explain::story_view::TrackKind;
 use orrery_sim::SimTime;
 
 use super::free_play::assert_shows;

@@ -1,7 +1,7 @@
 //! The debugger says what is the case, and understands its own words.
 
 use orrery_debugger::model::{Model, Settings};
-use orrery_harness::why;
+use orrery_explain::session::why;
 
 use crate::ui::support::live::{make_all, session};
 use crate::ui::support::screens::{keys, screen};

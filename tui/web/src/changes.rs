@@ -4,7 +4,7 @@ use orrery_debugger::action::Action;
 use orrery_debugger::app::App as _;
 use orrery_debugger::menu::Then;
 use orrery_debugger::model::Model;
-use orrery_harness::MarkKind;
+use orrery_explain::events::MarkKind;
 use orrery_sim::NodeId;
 use orrery_sim::plan::Action as Intervention;
 use serde_json::Value as Json;

@@ -2,7 +2,7 @@
 
 use orrery_debugger::Sentence;
 use orrery_debugger::model::Model;
-use orrery_harness::{MarkKind, words};
+use orrery_explain::events::{MarkKind, words};
 use orrery_sim::plan::ActionKind;
 use serde_json::{Value as Json, json};
 

@@ -2,7 +2,7 @@
 
 use orrery_debugger::lesson::Reply;
 use orrery_debugger::model::Model;
-use orrery_harness::play::Request;
+use orrery_explain::session::play::Request;
 use orrery_sim::plan::{Action, Cut, Target};
 use orrery_sim::{Duration, NodeId};
 use serde::Deserialize;

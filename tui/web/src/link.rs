@@ -4,8 +4,10 @@ use std::sync::LazyLock;
 
 use orrery_debugger::Place;
 use orrery_debugger::lesson::Progress;
-use orrery_harness::standing::Standing;
-use orrery_harness::{Case, Registry, Session, Subject};
+use orrery_explain::report::Standing;
+use orrery_explain::session::Session;
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::Case;
 use orrery_scenarios::internal::{Expansion, expand, for_stored_overrides};
 use orrery_scenarios::lesson::{Lesson, Prepared};
 use orrery_scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError};

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_debugger::model::Model;
-use orrery_harness::figure::{Figure, NodeFigure};
-use orrery_harness::marks::leads;
-use orrery_harness::session::{NodeView, RowKind};
+use orrery_explain::events::{NodeView, RowKind, leads};
+use orrery_explain::figure::{Figure, NodeFigure};
 use orrery_sim::figure::{Sketch, Slot, Stage, Strip, TURN};
 use orrery_sim::plan::{Action, Item};
 use orrery_sim::{NodeId, Vocabulary};

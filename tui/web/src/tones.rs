@@ -1,8 +1,7 @@
 //! The colours of cells, nodes and messages, as classes of the page's style. They depend on no earlier frame.
 
-use orrery_harness::figure::NodeFigure;
-use orrery_harness::marks::leads;
-use orrery_harness::{Mark, MarkKind};
+use orrery_explain::events::{Mark, MarkKind, leads};
+use orrery_explain::figure::NodeFigure;
 use orrery_sim::Vocabulary;
 use orrery_sim::figure::{Cell, Tone};
 use orrery_sim::plan::NodeChange;

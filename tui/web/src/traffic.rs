@@ -7,10 +7,8 @@ use std::rc::Rc;
 
 use orrery_debugger::index::Lane;
 use orrery_debugger::model::Model;
-use orrery_harness::MarkKind;
-use orrery_harness::fault::FaultKind;
-use orrery_harness::internal::{Fate, MessageLog};
-use orrery_harness::session::{FlightView, Row, RowKind};
+use orrery_explain::events::fault::FaultKind;
+use orrery_explain::events::{Fate, FlightView, MarkKind, MessageLog, Row, RowKind};
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::{ClientId, NodeId, SimTime};
 use serde_json::{Value as Json, json};

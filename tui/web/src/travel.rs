@@ -2,7 +2,7 @@
 
 use orrery_debugger::Place;
 use orrery_debugger::model::Model;
-use orrery_harness::MarkKind;
+use orrery_explain::events::MarkKind;
 use orrery_sim::SimTime;
 
 use crate::traffic::rows;

@@ -8,8 +8,8 @@ use orrery_course::{
     Assignment, Failure, Language, Marker, Options, Outcome, Requirement, Submission, evaluate, zip,
 };
 use orrery_harness::Registry;
-use orrery_harness::session::EffectKind;
 use orrery_process::Pool;
+use orrery_run::notation::EffectKind;
 use orrery_sandbox::page::Page as _;
 use orrery_scenarios::{Catalogue, Token};
 use orrery_sim::text::plural;

@@ -1,6 +1,6 @@
 //! The feedback for a student on one requirement, as plain text.
 
-use orrery_harness::text::{shell_word, shown};
+use orrery_run::text::{shell_word, shown};
 
 use crate::grading::Graded;
 use crate::grading::marks::{Item, Mark};

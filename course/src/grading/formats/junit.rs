@@ -1,6 +1,6 @@
 //! The XML that CI services read: a suite for each submission, and a case for each requirement.
 
-use orrery_harness::text::shown;
+use orrery_run::text::shown;
 
 use super::feedback;
 use crate::grading::Marks;

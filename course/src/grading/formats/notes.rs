@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::sim::text::beginning;
-use orrery_harness::text::{one_line, shell_word};
+use orrery_run::text::{one_line, shell_word};
 
 use crate::build::is_error;
 use crate::grading::decisions::Decision;

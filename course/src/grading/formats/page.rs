@@ -1,6 +1,6 @@
 //! The page of one student, in Markdown.
 
-use orrery_harness::text::{shell_word, shown};
+use orrery_run::text::{shell_word, shown};
 
 use super::feedback;
 use super::overview::{Overview, Row};

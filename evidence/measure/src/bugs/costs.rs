@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use orrery_harness::Registry;
-use orrery_harness::words::grouped;
+use orrery_sim::internal::grouped;
 use serde::{Deserialize, Serialize};
 
 use super::searches::Searches;

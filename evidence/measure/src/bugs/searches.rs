@@ -6,7 +6,7 @@ use std::fs::{File, OpenOptions};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::write_file;
+use orrery_run::files::write_file;
 use serde::{Deserialize, Serialize};
 
 use super::costs::Smallest;

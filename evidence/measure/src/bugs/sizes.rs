@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use orrery_harness::Registry;
-use orrery_harness::shrink::Shrunk;
+use orrery_search::shrink::Shrunk;
 use orrery_sim::Bug;
 
 use super::chosen;

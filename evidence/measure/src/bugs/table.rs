@@ -6,12 +6,14 @@ use std::process::ExitCode;
 
 use clap::{Args, value_parser};
 use indicatif::{ProgressBar, ProgressStyle};
-use orrery_harness::internal::write_file;
-use orrery_harness::report::FailureKind;
-use orrery_harness::words::grouped;
-use orrery_harness::{Registry, Report, RunOptions, Verdict, search};
+use orrery_harness::Registry;
+use orrery_run::files::write_file;
+use orrery_run::spec::RunOptions;
+use orrery_run::verdict::{FailureKind, Report, Verdict};
 use orrery_scenarios::{Catalogue, Token, read_text};
+use orrery_search::seeds;
 use orrery_sim::Bug;
+use orrery_sim::internal::grouped;
 
 use super::costs::completed;
 use super::searches::{Search, Searches, path_beside};
@@ -292,7 +294,7 @@ fn go_on(run: &Run, search: &mut Search, limit: u64, bar: &ProgressBar) -> Resul
     let seeds = from..from + CHUNK.min(limit - search.tried);
     let subject = &run.subject;
     let progress = || bar.inc(1);
-    let found = search::first(subject, &run.case, seeds, 0, &is_caught, &progress)?;
+    let found = seeds::first(subject, &run.case, seeds, 0, &is_caught, &progress)?;
     search.tried += found.tried;
     search.events += found.events;
     match found.hit {

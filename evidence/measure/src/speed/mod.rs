@@ -7,8 +7,8 @@ mod seek;
 mod story;
 
 use orrery_harness::Registry;
-use orrery_harness::words::grouped;
 use orrery_measure::workloads::{Prepared, Workload, idle};
+use orrery_sim::internal::grouped;
 use orrery_sim::text::decimal;
 
 use crate::Result;

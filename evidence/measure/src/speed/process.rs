@@ -3,7 +3,9 @@
 
 use std::time::{Duration, Instant};
 
-use orrery_harness::{Registry, RunOptions, Verdict};
+use orrery_harness::Registry;
+use orrery_run::spec::RunOptions;
+use orrery_run::verdict::Verdict;
 use orrery_sandbox::{Launch, Process};
 use orrery_scenarios::{Catalogue, Override};
 use orrery_sim::text::decimal;

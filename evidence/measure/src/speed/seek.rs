@@ -1,8 +1,9 @@
 //! Measures the time to reach any position in a long run, and the memory that this requires.
 
-use orrery_harness::words::grouped;
-use orrery_harness::{Registry, Session};
+use orrery_explain::session::Session;
+use orrery_harness::Registry;
 use orrery_scenarios::Scenario;
+use orrery_sim::internal::grouped;
 use orrery_sim::text::decimal;
 
 use super::Options;
@@ -136,7 +137,7 @@ fn measure(registry: &Registry, options: &Options) -> Result<Measured> {
         }
     }
     let grown = resident_bytes().zip(memory).map(|(now, then)| now.saturating_sub(then));
-    let marks = events * size_of::<orrery_harness::Mark>() as u64;
+    let marks = events * size_of::<orrery_explain::events::Mark>() as u64;
     Ok(Measured {
         events,
         pass_ns,

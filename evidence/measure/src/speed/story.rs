@@ -5,7 +5,7 @@ use orrery_debugger::action::Action;
 use orrery_debugger::app::App as _;
 use orrery_debugger::model::{Model, Settings};
 use orrery_harness::Registry;
-use orrery_harness::words::grouped;
+use orrery_sim::internal::grouped;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

@@ -1,8 +1,8 @@
 
 /// Prints the counterexample of a failing run, or the events in which its bug changed something. `cargo real-bugs` added this function.
 fn measure_story(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exit, CliError> {
-    use orrery_harness::Runner;
-    use orrery_harness::counterexample::{Counterexample, Style};
+    use orrery_run::runner::Runner;
+    use orrery_explain::counterexample::{Counterexample, Style};
     use orrery_sim::{BUGS_ARE_OFF, Digest, Value, step::Event};
 
     let resolved = super::resolve::resolve(cli, &arguments.which)?;
@@ -69,7 +69,7 @@ fn measure_story(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exit
 /// Numbers, texts and names of variants, each after its path.
 type Values = std::collections::BTreeSet<(String, String)>;
 
-fn effect_values(runner: &orrery_harness::Runner) -> Values {
+fn effect_values(runner: &orrery_run::runner::Runner) -> Values {
     use orrery_sim::context::{Effect, Ending};
     use orrery_sim::{Value, journal::Change, step::Outcome};
     let mut values = Values::new();

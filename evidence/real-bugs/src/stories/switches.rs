@@ -14,22 +14,22 @@ pub(super) const NO_NOTES: &str = "ORRERY_NO_NOTES";
 /// A file, a text that occurs once in it, and what is inserted after that text. An empty text is the end of the file.
 const INSERTIONS: [(&str, &str, &str); 11] = [
     // A user's bug has no control run.
-    ("harness/src/find/shrink/mod.rs", "if knowledge.lacks_control", " || true"),
+    ("harness/search/src/shrink/mod.rs", "if knowledge.lacks_control", " || true"),
     (
-        "harness/src/view/trace/mod.rs",
+        "harness/explain/src/trace/mod.rs",
         "",
-        "impl Story {
+        "impl Excerpt {
             pub(crate) fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> {
                 self.entries.iter().map(|entry| (entry.events.clone(), entry.request)).collect()
             }
         }",
     ),
     (
-        "harness/src/find/counterexample/mod.rs",
+        "harness/explain/src/counterexample/mod.rs",
         "",
         "impl Counterexample {
             /// The events of each row, and the row that it may join.
-            pub fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> { self.story.rows() }
+            pub fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> { self.excerpt.rows() }
         }",
     ),
     (
@@ -51,7 +51,7 @@ const INSERTIONS: [(&str, &str, &str); 11] = [
         }",
     ),
     (
-        "harness/src/run/runner/observe.rs",
+        "harness/run/src/runner/observe.rs",
         "self.check_linearizability_online();\n        }",
         r#"
         static NO_NOTES: std::sync::LazyLock<bool> =
@@ -62,7 +62,7 @@ const INSERTIONS: [(&str, &str, &str); 11] = [
         }"#,
     ),
     (
-        "harness/src/view/figure/mod.rs",
+        "harness/explain/src/figure/mod.rs",
         "fn declared(node: &impl Node) -> Option<Sketch> {",
         r#"if std::env::var_os("ORRERY_NO_NOTES").is_some() { return None; }"#,
     ),

@@ -3,7 +3,8 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use orrery_harness::hunt::{Method, Search};
+use orrery_harness::hunt::Method;
+use orrery_search::hunt::Search;
 use orrery_harness::report::Failure;
 use orrery_harness::{Case, Subject};
 

@@ -1,13 +1,13 @@
 //! Steers a runner, and keeps its actions as a plan. So an ordinary run can repeat it, for a story, the debugger or a search.
 
+use orrery_run::protocol::Definition;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, CaseError, RunOptions};
 use orrery_sim::erased::{AnyData, AnyNode};
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Duration, SimTime, World};
 
 use crate::property::build::event_budget;
-use crate::run::protocol::definition::Definition;
-use crate::run::runner::Runner;
-use crate::run::spec::case::{Case, CaseError, RunOptions};
 
 pub(super) struct Driver {
     pub runner: Runner,

@@ -1,5 +1,11 @@
 //! The verdict of a scripted run, and the message about its failure.
 
+use orrery_explain::counterexample::{Counterexample, summary};
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{Case, CaseError, PlanItem, Swarm};
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{Failure, FailureKind, Report, Verdict};
+use orrery_search::shrink::Deadline;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Target, Trigger};
 use orrery_sim::{Duration, NodeId};
@@ -7,18 +13,11 @@ use proptest::test_runner::TestCaseError;
 
 use super::search::INSTANT;
 use super::{TestRun, or_panic};
-use crate::find::counterexample::Counterexample;
-use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
 use crate::property::Viewer;
-use crate::property::failing::{message, summary};
+use crate::property::failing::message;
 use crate::property::run::{Test, cargo_command};
 use crate::property::settings::Settings;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{Case, CaseError, Swarm};
-use crate::run::spec::plan::PlanItem;
-use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
-use crate::support::text::shell_path;
+use crate::subject::Subject;
 
 impl<N: Testable> TestRun<N> {
     /// Ends all faults, lets the nodes come to rest as [`run`](crate::property::PropertyTest::run) does, and checks the history.

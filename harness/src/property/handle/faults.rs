@@ -1,13 +1,13 @@
 //! The faults of a scripted run, and its drawn steps.
 
+use orrery_run::protocol::{OperationOf, Testable};
+use orrery_run::runner::adaptation::sufficient_patience;
 use orrery_sim::erased::AnyData;
 use orrery_sim::plan::{Action, Cut, MessageFilter, Target};
 use orrery_sim::{Duration, NodeId};
 
 use super::{NodeSelector, TestRun, or_panic};
 use crate::property::strategies::Step;
-use crate::run::protocol::definition::{OperationOf, Testable};
-use crate::run::runner::adaptation::sufficient_patience;
 
 impl<N: Testable> TestRun<N> {
     /// Cuts the links between two sets of nodes, in both directions: `run.partition(1, [2, 3])`. Other nodes reach both sides.

@@ -12,15 +12,15 @@ mod selector;
 
 use std::fmt::Display;
 
+use orrery_run::protocol::Testable;
+use orrery_run::spec::{Case, CaseError, Clients};
 use orrery_sim::erased::{AnyData, AnyNode};
 use orrery_sim::plan::Action;
 use orrery_sim::{Duration, Member, Node, NodeId, Protocol, SimTime, World, WorldRef};
 use serde::de::DeserializeOwned;
 
 use super::{PropertyTest, Seen};
-use crate::find::subject::Subject;
-use crate::run::protocol::definition::Testable;
-use crate::run::spec::case::{Case, CaseError, Clients};
+use crate::subject::Subject;
 use driver::Driver;
 use requests::Invocations;
 

@@ -2,13 +2,13 @@
 
 use std::ops::RangeInclusive;
 
+use orrery_run::protocol::{OperationOf, Testable};
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::plan::{Action, Target};
 use orrery_sim::{ClientId, Duration, Node, NodeId, OperationId, Protocol, World};
 
 use super::{NodeSelector, TestRun, or_panic};
-use crate::run::protocol::definition::{OperationOf, Testable};
 
 /// The most operations that a test has open at once.
 const CLIENTS: u32 = 32;

@@ -1,23 +1,22 @@
 //! Searches that go on from a scripted run.
 
+use orrery_run::checks::Checklist;
+use orrery_run::faults::adaptive::Limits;
+use orrery_run::protocol::Testable;
+use orrery_run::runner::{Attempt, Runner};
+use orrery_run::spec::{Case, CaseError, PlanItem, RunOptions, start_of_workload, starts_workload};
+use orrery_run::verdict::Verdict;
+use orrery_search::explore::Exploration;
+use orrery_sim::internal::counted;
 use orrery_sim::plan::{Action, CrashLimit, Trigger};
 use orrery_sim::{Digest, Duration, SimTime};
 
 use super::{TestRun, or_panic};
-use crate::explore::Exploration;
-use crate::find::subject::Subject;
 use crate::property::Bounds;
 use crate::property::progress::{Progress, tell};
 use crate::property::run::{Test, name_of};
 use crate::property::settings::{Settings, hunt_events};
-use crate::run::checks::checklist::Checklist;
-use crate::run::faults::adaptive::Limits;
-use crate::run::protocol::definition::Testable;
-use crate::run::runner::{Attempt, Runner};
-use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::spec::plan::{PlanItem, start_of_workload, starts_workload};
-use crate::run::verdict::report::Verdict;
-use crate::view::events::words::counted;
+use crate::subject::Subject;
 
 /// What follows a script begins so much later, so that it changes no event of the script.
 pub(super) const INSTANT: Duration = Duration::from_nanos(1);

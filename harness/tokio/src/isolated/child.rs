@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::scheduler::Scheduler;
 use orrery_kernel::wire::Record;
 use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, earlier};
+use orrery_run::support::panics::NodeFailure;
 use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
 use orrery_seal::template::{self, exit};

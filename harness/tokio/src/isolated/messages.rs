@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 
-use orrery_harness::property::kernel::NodeFailure;
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
 use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Tree};
+use orrery_run::support::panics::NodeFailure;
 use orrery_sim::erased::AnyData;
 use orrery_sim::groups::{Groups, NodeGroup};
 use orrery_sim::journal::DiskError;

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use orrery_harness::property::kernel::NodeFailure;
+use orrery_run::support::panics::NodeFailure;
 use orrery_seal::system::bypass;
 use orrery_seal::template::{Signal, exit};
 

@@ -1,7 +1,7 @@
 //! Clients, the hunt, sessions and recordings work on hosted programs.
 
+use orrery_explain::recording::{self, RecordedSession, Source};
 use orrery_harness::Session;
-use orrery_harness::recording::{self, RecordedSession, Source};
 use orrery_sim::World;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::testing::{item, request};

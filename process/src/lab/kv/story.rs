@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_harness::report::Failure;
+use orrery_run::verdict::Failure;
 use orrery_sim::{EventTime, NodeId};
 use serde_json::Value as Json;
 

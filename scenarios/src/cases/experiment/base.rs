@@ -224,7 +224,7 @@ pub(super) fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Opt
         base.set("clients.keys", base.made(&json!(nodes.unwrap_or(0).max(2))));
     }
     // Parts and groups determine the number of nodes.
-    let definition = subject.map(Subject::definition);
+    let definition = subject.map(|subject| subject.definition());
     if definition.is_some_and(|it| !it.part_statistics().is_empty() || !it.groups().is_empty()) {
         base.remove("nodes");
     }

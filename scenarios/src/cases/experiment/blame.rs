@@ -3,8 +3,7 @@
 //! Several options can be outside the model, while only one causes the failure. For example, `--crash n5@3s --pause n4@3s..4s --wipe n3@3s`
 //! takes too many servers of Raft away, but only the wipe breaks a rule. So an option is blamed only if the failure needs it.
 
-use orrery_harness::report::Failure;
-use orrery_harness::{Report, Verdict};
+use orrery_run::verdict::{Failure, Report, Verdict};
 use orrery_sim::text::plural;
 
 use super::fault_model::Excess;

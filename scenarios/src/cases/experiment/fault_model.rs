@@ -1,6 +1,9 @@
 //! Relates the options of an experiment to the fault model that its protocol has registered.
 
-use orrery_harness::{Case, Definition, RunOptions, Runner, Subject};
+use orrery_harness::Subject;
+use orrery_run::protocol::Definition;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, RunOptions};
 use orrery_sim::NodeId;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;

@@ -67,7 +67,7 @@ impl Scenario {
 fn commented_parameters(document: &Tree, subject: Option<&Subject>, values: &Json) -> Vec<String> {
     let mut lines = vec![];
     // The names come from the schema, because `values` lacks some optional parameters that are not set.
-    for name in subject.map(Subject::parameter_names).unwrap_or_default() {
+    for name in subject.map(|subject| subject.parameter_names()).unwrap_or_default() {
         let key = format!("parameters.{name}");
         if document.at(&key).is_some() {
             continue;

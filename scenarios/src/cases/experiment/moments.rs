@@ -1,6 +1,8 @@
 //! The events after the `@` of a fault: the moments that a protocol's units declare, and predicates.
 
-use orrery_harness::{Case, RunOptions, Runner, Subject};
+use orrery_harness::Subject;
+use orrery_run::runner::Runner;
+use orrery_run::spec::{Case, RunOptions};
 use orrery_sim::Predicate;
 use orrery_sim::base::Base;
 use orrery_sim::plan::{Action, Item, Trigger};

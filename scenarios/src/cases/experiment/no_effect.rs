@@ -4,7 +4,9 @@
 //! For example, `bound` of consistent hashing matters only with `scheme=bounded`, and `check_quorum` of Raft only after a fault. So the
 //! run is repeated with each usual fault, and with each other value of a switch, until the setting makes a difference.
 
-use orrery_harness::{Case, Report, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
+use orrery_run::verdict::Report;
 use orrery_sim::text::quoted_list;
 use serde_json::Value as Json;
 

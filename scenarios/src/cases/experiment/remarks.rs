@@ -1,6 +1,7 @@
 //! What a pass must not hide: the goals, faults and requests that a run lacks.
 
-use orrery_harness::{Case, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
 use orrery_sim::SimTime;
 use orrery_sim::plan::Action;
 use serde_json::json;

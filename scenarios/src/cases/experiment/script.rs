@@ -1,8 +1,8 @@
 //! Notices when a run leaves the script of its scenario, whose sentences and goals can then be false.
 
+use orrery_explain::events::describe::is_general;
 use orrery_harness::Subject;
-use orrery_harness::case::Narration;
-use orrery_harness::describe::is_general;
+use orrery_run::spec::Narration;
 use orrery_sim::Predicate;
 
 use super::base::base_of;

@@ -1,6 +1,8 @@
 //! Repeats a run with other options. Only that shows what an option has caused, so `blame.rs` and `no_effect.rs` guess nothing.
 
-use orrery_harness::{Case, Registry, Report, RunOptions, Subject};
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::verdict::Report;
 
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;

@@ -16,7 +16,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-use orrery_harness::report::Verdict;
+use orrery_run::verdict::Verdict;
 use orrery_sim::Predicate;
 
 use crate::cases::catalogue::Catalogue;

@@ -2,8 +2,9 @@
 
 use std::sync::OnceLock;
 
-use orrery_harness::case::{Checks, Goal};
-use orrery_harness::{Case, CaseError, Registry, RunOptions, Session, Subject};
+use orrery_explain::session::Session;
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Case, CaseError, Checks, Goal, RunOptions};
 use orrery_sim::{NodeId, Predicate};
 
 use crate::cases::catalogue::Catalogue;

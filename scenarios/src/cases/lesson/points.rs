@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::figure::Figure;
+use orrery_explain::figure::Figure;
 
 use crate::document::error::{Problem, Problems, ScenarioErrors};
 use orrery_sim::suggest::did_you_mean;

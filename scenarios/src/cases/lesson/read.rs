@@ -1,9 +1,8 @@
 //! The file of a lesson.
 
-use orrery_harness::internal::current_rule_name;
+use orrery_run::verdict::{Verdict, current_rule_name};
 use std::sync::Arc;
 
-use orrery_harness::report::Verdict;
 use orrery_sim::Predicate;
 
 use crate::cases::overrides::Override;

@@ -1,7 +1,8 @@
 //! The task at the end of a lesson, and how its completion is recognized.
 
-use orrery_harness::report::{Verdict, is_same_rule};
-use orrery_harness::{Case, CaseError, Registry, RunOptions, Subject};
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::{Case, CaseError, RunOptions};
+use orrery_run::verdict::{Verdict, is_same_rule};
 use orrery_sim::Predicate;
 use orrery_sim::plan::Item;
 use serde_json::Value as Json;

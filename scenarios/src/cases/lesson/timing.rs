@@ -1,6 +1,7 @@
 //! The moment at which the task of a lesson can be solved, and attempts that fail only because of their timing.
 
-use orrery_harness::{Case, Session};
+use orrery_explain::session::Session;
+use orrery_run::spec::Case;
 use orrery_sim::plan::Trigger;
 
 use super::{Attempt, Prepared};

@@ -2,7 +2,8 @@
 
 mod migrate;
 
-use orrery_harness::{Case, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
 
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;

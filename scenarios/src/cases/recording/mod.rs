@@ -9,9 +9,10 @@ mod migrate;
 
 pub(crate) use migrate::OldRelease;
 
-use orrery_harness::internal::{DrawnSwarm, drawn_case};
-use orrery_harness::recording::{RecordedSwarm, RecordingHeader};
-use orrery_harness::{Case, Registry, RunOptions};
+use orrery_explain::recording::{RecordedSwarm, RecordingHeader};
+use orrery_harness::Registry;
+use orrery_run::runner::drawn_case;
+use orrery_run::spec::{Case, DrawnSwarm, RunOptions};
 use orrery_sim::SimTime;
 use orrery_sim::plan::CrashLimit;
 

@@ -6,7 +6,7 @@ mod releases;
 use std::fmt;
 use std::str::FromStr;
 
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_run::text::{shell_path, shell_word};
 use orrery_sim::Digest;
 
 use crate::cases::catalogue::Catalogue;

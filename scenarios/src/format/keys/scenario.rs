@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use orrery_harness::history;
+use orrery_run::histories::all_models;
 use orrery_sim::ledger::{Drawn, Family};
 
 use super::declare::{
@@ -207,7 +207,7 @@ tables! {
         "linearizable": json!({ "enum": [], "description": "The history must be linearizable against this model, such as `kv` for a key-value store." }),
         "guessed": flag("With `true`, the nodes may promise less than `linearizable`, so a violation only makes the verdict unknown."),
         "at_once": flag("With `true`, a run ends at the event that violates linearizability. By default, the history is checked at the end."),
-        "model": json!({ "enum": history::all_models().collect::<Vec<_>>(), "description": "A model of `orrery check`, for a consistency other than linearizability." }),
+        "model": json!({ "enum": all_models().collect::<Vec<_>>(), "description": "A model of `orrery check`, for a consistency other than linearizability." }),
         "consistency": text("The consistency of `model`, as `orrery check --model list` names it. The default is the model's first one."),
     };
     GOAL("Something that must happen in every run. It needs `when` or `converge`, unless it is of a property test.", "name") = keys! {

@@ -1,6 +1,6 @@
 //! Reads `administration`: the requests that swarms and hunts draw, and the fields that list the members.
 
-use orrery_harness::case::Administration;
+use orrery_run::spec::Administration;
 
 use super::ReadContext;
 use super::actions::operation;

@@ -2,13 +2,12 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::case::{Case, Checks, Goal, HistoryCheck, Lasting, Narration, Swarm};
-use orrery_harness::history::{self, MODELS};
-use orrery_harness::hunt::Oracle;
-use orrery_harness::internal::current_rule_name;
-use orrery_harness::report::{Verdict, is_same_rule};
-use orrery_harness::subject::Subject;
-use orrery_harness::sweep::Column;
+use orrery_harness::Subject;
+use orrery_run::checks::Oracle;
+use orrery_run::histories::{HistoryCheck, MODELS, all_models, consistencies};
+use orrery_run::spec::{Case, Checks, Goal, Lasting, Narration, Swarm};
+use orrery_run::verdict::{Verdict, current_rule_name, is_same_rule};
+use orrery_search::sweep::Column;
 use orrery_sim::ledger::Family;
 
 use crate::document::error::Problems;
@@ -246,9 +245,9 @@ fn history_checks(
         }
         return;
     };
-    let all: Vec<&str> = history::all_models().collect();
+    let all: Vec<&str> = all_models().collect();
     let Some(model) = known(model, "model", &all, problems) else { return };
-    let names = history::consistencies(&model).unwrap_or_default();
+    let names = consistencies(&model).unwrap_or_default();
     let asked = consistency.and_then(|tree| known(tree, "consistency", names, problems));
     checks.history = Some(HistoryCheck { model, consistency: asked });
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::case::Clients;
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
+use orrery_run::spec::Clients;
 use orrery_sim::registration::Workload;
 use orrery_sim::{Duration, Law};
 

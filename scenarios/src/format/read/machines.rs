@@ -1,6 +1,6 @@
 //! Reads `clocks` and `disk`, and checks what only Linux machines have.
 
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::{Clock, Correction, DamageBudget, Disk, Duration, WallClock};
 

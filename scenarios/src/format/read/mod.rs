@@ -26,8 +26,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
 
-use orrery_harness::Case;
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
 use orrery_sim::plan::{Item, Plan};
 use orrery_sim::registration::NodeLimit;
 use orrery_sim::{Predicate, SimTime, TiePolicy, Vocabulary, vocabulary};
@@ -119,7 +119,7 @@ fn is_drawn(item: &Tree) -> bool {
 impl ReadContext<'_> {
     /// The names that the protocol declares.
     fn vocabulary(&self) -> Option<Vocabulary> {
-        self.subject.and_then(Subject::vocabulary)
+        self.subject.and_then(|subject| subject.vocabulary())
     }
 
     /// Reads the name of a `what`. It must be in the `list` of names that the protocol declares.
@@ -307,7 +307,7 @@ pub(crate) fn case(
     let declared = remaining_keys(subject);
     fields.finish_with(
         &declared,
-        || subject.map(Subject::parameter_names).unwrap_or_default().to_vec(),
+        || subject.map(|subject| subject.parameter_names()).unwrap_or_default().to_vec(),
         problems,
     );
     let mut case = Case {
@@ -528,7 +528,7 @@ fn tie(tree: &Tree, problems: &mut Problems) -> Option<TiePolicy> {
 
 /// The most nodes that the protocol can have with these parameters and this topology.
 fn max_nodes(subject: Option<&Subject>, parameters: Option<&Tree>, topology: Option<&Tree>) -> u32 {
-    let Some(default) = subject.map(Subject::definition) else { return NODES_MAX };
+    let Some(default) = subject.map(|subject| subject.definition()) else { return NODES_MAX };
     // Parameters that cannot be read are reported later.
     let definition = parameters.and_then(|tree| default.with(&tree.to_json()).ok());
     let is_clique = topology.is_none_or(|tree| tree.as_text() == Some("clique"));

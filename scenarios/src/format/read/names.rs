@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::case::Swarm;
+use orrery_run::spec::Swarm;
 
 use crate::document::error::Problems;
 use crate::document::tree::{Tree, Value};

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
 
 use super::fields::{MOVE_UP, explained};
 use crate::document::error::{Problem, Problems};

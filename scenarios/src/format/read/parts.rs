@@ -1,7 +1,7 @@
 //! The names that a protocol's parts give to its nodes: `web` for all nodes of a part, and `web[2]` for its second one.
 
-use orrery_harness::Definition;
-use orrery_harness::subject::Subject;
+use orrery_harness::Subject;
+use orrery_run::protocol::Definition;
 use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use orrery_sim::suggest::did_you_mean;

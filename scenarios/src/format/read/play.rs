@@ -1,6 +1,6 @@
 //! Reads `play`.
 
-use orrery_harness::play::{FreePlay, Request};
+use orrery_explain::session::play::{FreePlay, Request};
 
 use crate::document::error::Problems;
 use crate::document::tree::Tree;
@@ -23,8 +23,8 @@ pub(super) fn play(
     problems: &mut Problems,
 ) -> Option<FreePlay> {
     let mut fields = Fields::of(tree, "`play`", problems)?;
-    let mut play = FreePlay::default();
-    play.needs = fields.get("needs").and_then(|tree| text(tree, problems)).map(String::from);
+    let needs = fields.get("needs").and_then(|tree| text(tree, problems)).map(String::from);
+    let mut play = FreePlay { needs, ..FreePlay::default() };
     if let Some(tree) = fields.get("linearizable") {
         super::checks::linearizable_model(tree, context.subject, problems);
         play.linearizable = tree.as_text().map(String::from);

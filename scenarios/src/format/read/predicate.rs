@@ -1,6 +1,6 @@
 //! Reads predicates. Errors point at the exact columns in the file.
 
-use orrery_harness::never::Never;
+use orrery_run::spec::Never;
 use orrery_sim::predicate::{PredicateError, Who};
 use orrery_sim::{Predicate, Vocabulary};
 

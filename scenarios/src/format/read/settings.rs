@@ -89,7 +89,7 @@ fn number(tree: &Tree, problems: &mut Problems) -> Option<Labelled> {
 fn labelled(tree: &Tree, label: Option<&Tree>, problems: &mut Problems) -> Option<Labelled> {
     let name = text(tree, problems)?;
     let label = label.and_then(|label| text(label, problems));
-    let label = label.map_or_else(|| default_label(name), orrery_harness::text::one_line);
+    let label = label.map_or_else(|| default_label(name), orrery_run::text::one_line);
     Some(Labelled { name: name.into(), label, place: tree.place.clone() })
 }
 

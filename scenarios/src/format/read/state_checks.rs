@@ -1,6 +1,6 @@
 //! Reads the invariants that take one line, such as `check.agree`. Only a run knows whether the nodes have these fields.
 
-use orrery_harness::case::{LogFields, StateCheck};
+use orrery_run::spec::{LogFields, StateCheck};
 use orrery_sim::groups::Groups;
 
 use super::fields::{Fields, one_or_more, text, whole};

@@ -3,7 +3,7 @@
 use serde_json::Value as Json;
 
 use orrery_harness::Subject;
-use orrery_harness::case::{Case, Liveness, Swarm};
+use orrery_run::spec::{Case, Liveness, Swarm};
 use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::plan::Item;
 use orrery_sim::{Duration, DurationRange, SimTime};

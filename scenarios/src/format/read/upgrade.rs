@@ -2,8 +2,8 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::subject::Subject;
-use orrery_harness::upgrade::NewVersion;
+use orrery_harness::Subject;
+use orrery_run::spec::NewVersion;
 
 use super::fields::{Fields, boolean};
 use super::parameters::parameters;
@@ -48,8 +48,6 @@ pub(super) fn new_version(
         let value = Tree::new(entry.value.place.clone(), Value::Table(all));
         parameters(Some(&Entry { value, ..entry.clone() }), nodes, subject, problems);
     }
-    let mut version = NewVersion::default();
-    version.parameters = json;
-    version.is_one_way = rollbacks.and_then(|it| boolean(&it.value, problems)) == Some(false);
-    Some(version)
+    let is_one_way = rollbacks.and_then(|it| boolean(&it.value, problems)) == Some(false);
+    Some(NewVersion { parameters: json, is_one_way })
 }

@@ -1,10 +1,9 @@
 //! Writes a case as a scenario file that people can read.
 
-use orrery_harness::Case;
-use orrery_harness::case::{Checks, Clients, Goal, HistoryCheck, LogFields, StateCheck};
-use orrery_harness::never::Never;
-use orrery_harness::report::Verdict;
-use orrery_harness::shrink::draws;
+use orrery_run::histories::HistoryCheck;
+use orrery_run::spec::{Case, Checks, Clients, Goal, LogFields, Never, StateCheck};
+use orrery_run::verdict::Verdict;
+use orrery_search::shrink::draws;
 use orrery_sim::plan::{Item, Trigger};
 use orrery_sim::{
     Bandwidth, Clock, Disk, Geography, Link, NodeId, Order, SimTime, TiePolicy, Topology, WallClock,

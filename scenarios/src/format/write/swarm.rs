@@ -1,6 +1,6 @@
 //! Writes the swarm of a property test.
 
-use orrery_harness::Case;
+use orrery_run::spec::Case;
 use orrery_sim::Predicate;
 use orrery_sim::ledger::{Drawn, Family};
 

@@ -3,7 +3,7 @@
 
 use serde_json::{Value as Json, json};
 
-use orrery_harness::Case;
+use orrery_run::spec::Case;
 use orrery_sim::Duration;
 
 use super::{Alternatives, NODES, of_protocol, set};

@@ -8,8 +8,9 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use orrery_harness::case::Swarm;
-use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_harness::Registry;
+use orrery_run::spec::{Case, RunOptions, Swarm};
+use orrery_run::verdict::Verdict;
 use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
@@ -64,7 +65,7 @@ type Alternatives = Vec<Vec<Override>>;
 /// A scenario, the overrides that select one of its runs, and the case of that run.
 type Entry = (Scenario, Vec<Override>, Case);
 
-/// The worlds in which a [`Search`](orrery_harness::hunt::Search) looks for a failure.
+/// The worlds in which a [`Search`](orrery_search::hunt::Search) looks for a failure.
 pub struct Worlds {
     registry: Registry,
     /// Each scenario with the override that selects an entry of its comparison, if it has one.
@@ -314,7 +315,7 @@ fn with_general_goals(mut case: Case, plain: &Case) -> Case {
 
 /// Whether the plan asks for other members, another leader, or the like.
 fn is_administered(case: &Case, registry: &Registry) -> bool {
-    let definition = registry.get(&case.protocol).map(orrery_harness::Subject::definition);
+    let definition = registry.get(&case.protocol).map(|subject| subject.definition());
     let names = definition.map_or(&[][..], |definition| definition.administrative());
     case.plan.items.iter().any(|item| {
         matches!(&item.action, Action::Request { operation, .. } if names.iter().any(|name| operation.get(name).is_some()))

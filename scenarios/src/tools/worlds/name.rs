@@ -1,6 +1,7 @@
 //! The worlds of a name such as `3pc` or `kafka`. All of them run the name's algorithm, and one is the run of its sweep.
 
-use orrery_harness::{Case, Registry};
+use orrery_harness::Registry;
+use orrery_run::spec::Case;
 use serde_json::Value as Json;
 
 use super::{Worlds, candidates};

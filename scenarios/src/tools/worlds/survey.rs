@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Case;
-use orrery_harness::hunt::Survey;
+use orrery_run::spec::Case;
+use orrery_search::hunt::Survey;
 
 use super::{NODES, Worlds, stream};
 use crate::cases::compare::COMPARE;

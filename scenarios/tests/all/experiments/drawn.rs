@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::{Case, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::runner::Runner;
 use orrery_scenarios::registry;
 use orrery_sim::{NodeId, Predicate};
 use proptest::prelude::*;

@@ -1,6 +1,6 @@
 //! A recording gives the recorded case, whatever a later release makes of its options and its swarm.
 
-use orrery_harness::recording::{RecordingHeader, Source};
+use orrery_explain::recording::{RecordingHeader, Source};
 use orrery_harness::{Case, RunOptions};
 use orrery_scenarios::internal::{expand, recorded_scenario, recorded_swarm};
 use orrery_scenarios::{Catalogue, Scenario, registry};

@@ -14,13 +14,14 @@ mod typed;
 
 use std::path::Path;
 
-use orrery_harness::progress::{Progress, Status};
-use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_explain::report::Progress;
+use orrery_harness::{Case, Report, RunOptions, Subject, Verdict};
+use orrery_run::runner::Runner;
+use orrery_run::verdict::Status;
 use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry};
 use orrery_sim::Predicate;
 
 use crate::support::{case, case_of, case_with, load, run};
-use orrery_harness::subject::Conclusion;
 
 /// The name that runs each protocol's base, with the scenario that has its random faults.
 fn bases() -> Vec<(String, String)> {
@@ -52,11 +53,16 @@ fn story(case: &Case) -> Vec<(u64, String)> {
     told
 }
 
+fn report_and_progress(subject: &Subject, case: &Case) -> (Report, Option<Progress>) {
+    let runner = Runner::at_end(subject.definition(), case, &RunOptions::default()).unwrap();
+    let progress = Progress::of(&runner);
+    (subject.conclusion(runner).report, progress)
+}
+
 fn progress(name: &str, settings: &[&str]) -> Progress {
     let case = case(name, settings);
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let Conclusion { report, progress, .. } =
-        subject.conclude(&case, &RunOptions::default()).unwrap();
+    let (report, progress) = report_and_progress(&subject, &case);
     assert_eq!(report.verdict, Verdict::Pass, "{name} {settings:?}: {:?}", report.violation);
     progress.unwrap()
 }
@@ -256,8 +262,7 @@ fn a_saved_plan_has_the_goals_of_its_run() {
 fn every_protocol_and_topic_has_a_run() {
     let catalogue = Catalogue::builtin();
     let registry = registry();
-    let protocols =
-        registry.all().filter(|it| !it.runs_programs()).map(orrery_harness::Subject::name);
+    let protocols = registry.all().filter(|it| !it.runs_programs()).map(|subject| subject.name());
     for name in protocols.chain(["Clocks", "peer-to-peer", "3pc", "vector clock"]) {
         assert!(catalogue.introduction(name).is_some(), "{name}");
     }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::sweep::Column;
 use orrery_harness::{Case, Report, RunOptions};
 use orrery_scenarios::{Catalogue, registry};
+use orrery_search::sweep::Column;
 
 use super::overrides;
 use crate::support::{case, load, run};

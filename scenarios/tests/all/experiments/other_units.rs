@@ -1,7 +1,8 @@
 //! The reports and the moments of the protocols whose bases have only units.
 
-use orrery_harness::progress::{Answer, Answers, Question};
-use orrery_harness::{RunOptions, Runner};
+use orrery_harness::RunOptions;
+use orrery_run::runner::Runner;
+use orrery_run::verdict::{Answer, Answers, Question};
 use orrery_scenarios::{Scenario, registry};
 use orrery_sim::journal::Change;
 use orrery_sim::step::Outcome;
@@ -9,7 +10,6 @@ use orrery_sim::{Effect, Value};
 
 use super::overrides;
 use crate::support::{case_of, run};
-use orrery_harness::subject::Conclusion;
 
 const COMMON: &str = "format = 1\nstop_at = '3s'\nlink = { latency = '5ms' }\n";
 
@@ -87,7 +87,7 @@ impl Told {
         let page = narrative.page(&report, &properties, (10_000, 200));
         let on_progress = page.answers.iter().filter(|it| it.question != Question::Safe);
         let answers: Answers = on_progress.map(|it| (it.question, it.answer)).collect();
-        let Conclusion { progress, .. } = subject.conclude(&case, &RunOptions::default()).unwrap();
+        let (_, progress) = super::report_and_progress(&subject, &case);
         assert_eq!(progress.map(|it| it.answers).unwrap_or_default(), answers);
 
         let definition = subject.definition();

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::{Case, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::runner::Runner;
 use orrery_scenarios::{Catalogue, Override, Token, registry};
 use orrery_sim::step::Event;
 use proptest::prelude::*;

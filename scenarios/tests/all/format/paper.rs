@@ -3,7 +3,8 @@
 use orrery_sim::ledger::Family;
 use std::sync::Arc;
 
-use orrery_harness::{Case, Definition, Registry, Subject, defined};
+use orrery_harness::{Case, Registry, Subject, defined};
+use orrery_run::protocol::Definition;
 use orrery_scenarios::{Override, Scenario, ScenarioErrors};
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;

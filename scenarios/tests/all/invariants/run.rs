@@ -1,7 +1,8 @@
 //! A run as `witnesses.txt` writes it, and the ways to forge one.
 
 use orrery_harness::case::Checks;
-use orrery_harness::{Case, RunOptions, Runner};
+use orrery_harness::{Case, RunOptions};
+use orrery_run::runner::Runner;
 use orrery_scenarios::{Catalogue, Override, PlanFile, registry};
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::world::Stage;

@@ -1,6 +1,6 @@
 //! Rumors and averaging: the numbers of the papers, which other conventions do not give.
 
-use orrery_harness::sweep::Summary;
+use orrery_search::sweep::Summary;
 
 use crate::known_answers::support::{measure, measure_table};
 

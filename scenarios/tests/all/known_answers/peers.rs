@@ -1,6 +1,6 @@
 //! Chord, Kademlia, the swarm and placement: exact models and wrong variants.
 
-use orrery_harness::sweep::Summary;
+use orrery_search::sweep::Summary;
 
 use crate::known_answers::support::{agrees, measure, measure_words};
 

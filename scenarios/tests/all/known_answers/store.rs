@@ -1,6 +1,6 @@
 //! Databases: stale reads and data loss.
 
-use orrery_harness::sweep::Summary;
+use orrery_search::sweep::Summary;
 
 use crate::known_answers::support::{agrees, measure};
 

@@ -1,8 +1,9 @@
 //! Sweeps and statistical tests.
 
-pub(crate) use orrery_harness::sweep::exp;
-use orrery_harness::sweep::{Summary, SweepReport};
+use orrery_harness::sweep::SweepReport;
 use orrery_scenarios::{Answer, AnswerTable};
+use orrery_search::sweep::Summary;
+pub(crate) use orrery_search::sweep::exp;
 
 use crate::support::{case_with, sweep};
 

@@ -1,8 +1,9 @@
 //! Raft, the variants of Paxos and Viewstamped Replication: quorums, fault models, and what no report shows.
 
-use orrery_harness::{Case, RunOptions, Runner};
+use orrery_harness::{Case, RunOptions};
 use orrery_protocols::fast_paxos::Sizes;
 use orrery_protocols::raft;
+use orrery_run::runner::Runner;
 use orrery_scenarios::registry;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action, CrashLimit};

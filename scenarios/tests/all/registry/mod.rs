@@ -6,7 +6,8 @@ mod sweeps;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use orrery_harness::{Case, RunOptions, Runner, Verdict};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::runner::Runner;
 use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::Digest;
 use serde::Deserialize;

@@ -1,6 +1,8 @@
 //! A finished run, and the values that queries read from it.
 
-use orrery_harness::{Case, Report, RunOptions, Runner, describe};
+use orrery_explain::events::describe;
+use orrery_harness::{Case, Report, RunOptions};
+use orrery_run::runner::Runner;
 use orrery_scenarios::registry;
 use orrery_sim::predicate::{EventFacts, EventKind, Scope};
 use orrery_sim::step::Event;

@@ -6,8 +6,9 @@
     reason = "statistics of finished runs"
 )]
 
-use orrery_harness::sweep::{SweepReport, two_sided};
+use orrery_harness::sweep::SweepReport;
 use orrery_scenarios::Scenario;
+use orrery_search::sweep::two_sided;
 
 use super::{Assertion, case_of, combinations};
 use crate::known_answers::support::agrees;

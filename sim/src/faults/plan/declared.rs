@@ -7,10 +7,10 @@
 //! 2. The compiler then asks for the function that executes it, in `world/actions/mod.rs`. That function returns an `ActionOutcome` that
 //!    says what changed. `self.resolve` finds the node that a `Target` names, and `self.fault_draw` gives random numbers that change no other draw.
 //!    A fault that lasts also belongs in `heal.rs` there, in `World::has_lasting_fault` and in `check_splittable`.
-//! 3. For a sentence in reports, give it a `FaultKind` in `harness/src/view/events/fault.rs`.
+//! 3. For a sentence in reports, give it a `FaultKind` in `harness/explain/src/events/fault.rs`.
 //! 4. Test it as in `sim/tests/engine/upgrade_items.rs`. Add its forms to `scenarios/tests/all/reference.rs`, and store a recording of it in `tui/tests/released`.
 //! 5. Update the schema and the generated tables, and describe the fault in `docs/reference/faults.md`.
-//! 6. If swarms should draw it, follow `harness/src/run/faults/swarm/upgrades.rs`.
+//! 6. If swarms should draw it, follow `harness/run/src/faults/swarm/upgrades.rs`.
 //!
 //! Often an existing kind only needs to select more, as `hold` does for requests in `world/actions/requests.rs`.
 

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
-use orrery_harness::hunt::Method;
 use orrery_scenarios::Override;
+use orrery_search::hunt::Method;
 
 use super::{Seeds, ShardChoice, Shorthands, Which, count};
 
@@ -20,7 +20,7 @@ pub(crate) struct Shrink {
     #[arg(long, value_name = "N", default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(1..))]
     pub max_runs: u64,
     /// Stop after this long with the smallest run so far, as Ctrl-C does. 0s means no limit
-    #[arg(long, value_name = "DURATION", default_value_t = orrery_harness::shrink::TIME_LIMIT)]
+    #[arg(long, value_name = "DURATION", default_value_t = orrery_search::shrink::TIME_LIMIT)]
     pub time: orrery_sim::Duration,
     /// Print one JSON object
     #[arg(long)]

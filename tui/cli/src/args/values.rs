@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use orrery_debugger::export::Format;
-use orrery_harness::sweep::Shard;
+use orrery_search::sweep::Shard;
 
 /// The most threads of a command. A system soon refuses to start many more.
 const MAX_JOBS: u64 = 4_096;

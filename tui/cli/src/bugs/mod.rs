@@ -4,8 +4,8 @@ mod code;
 pub(super) mod harms;
 mod show;
 
-use orrery_harness::report::FailureKind;
-use orrery_harness::{Report, RunOptions, Verdict};
+use orrery_run::spec::RunOptions;
+use orrery_run::verdict::{FailureKind, Report, Verdict};
 use orrery_sim::suggest::closest;
 use orrery_sim::{Bug, Difficulty};
 use serde::Serialize;

@@ -4,14 +4,13 @@ mod table;
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Verdict;
-use orrery_harness::internal::{Cost, idle_cost};
-use orrery_harness::progress::{Answer, Question};
-use orrery_harness::sweep::{
-    AnswerOfRuns, Column, FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport,
-};
+use orrery_run::runner::Cost;
+use orrery_run::verdict::{Answer, Question, Verdict};
 use orrery_scenarios::Override;
 use orrery_scenarios::internal::Trial;
+use orrery_search::sweep::{
+    AnswerOfRuns, Column, FailedSeed, Shard, Summary, SweepOptions, SweepReport, idle_cost,
+};
 use serde::Serialize;
 
 use super::args::{Compare, Which};
@@ -98,7 +97,7 @@ pub(super) fn compare(
             progress: &|done, _| bar.set_position(before + done),
         };
         let token = |seed: u64| resolved.token(seed);
-        let sweep = Sweep::new(&resolved.subject, &case, seeds.clone(), Shard::WHOLE, &options);
+        let sweep = resolved.subject.sweep(&case, seeds.clone(), Shard::WHOLE, &options);
         let results = sweep.results(&token, plotted.first().map(|statistic| &*statistic.name))?;
         let name = match &arguments.vary {
             None => entry.clone(),

@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::ops::Range;
 
-use orrery_harness::Verdict;
-use orrery_harness::progress::{Answer, Question};
-use orrery_harness::statistics::ENGINE;
-use orrery_harness::sweep::Column;
+use orrery_run::checks::statistics::ENGINE;
+use orrery_run::verdict::{Answer, Question, Verdict};
 use orrery_scenarios::significant;
+use orrery_search::sweep::Column;
 use orrery_sim::registration::Statistic;
 use orrery_sim::text::plural;
 

@@ -8,13 +8,14 @@ use std::ops::{ControlFlow, Range};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Found, Method, Search, ShrunkFailure, Suspect, Violated};
-use orrery_harness::never::Never;
-use orrery_harness::saved::Fit;
-use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
-use orrery_harness::words::grouped;
-use orrery_harness::{Case, CaseError, Subject};
+use orrery_explain::counterexample::ShrunkFailure;
+use orrery_harness::Subject;
+use orrery_run::spec::{Case, CaseError, Never};
 use orrery_scenarios::{PlanFile, Worlds, did_you_mean};
+use orrery_search::hunt::{Coverage, Found, Method, Search, Suspect, Violated};
+use orrery_search::saved::Fit;
+use orrery_search::shrink::{Deadline, Stop, TIME_LIMIT};
+use orrery_sim::internal::grouped;
 
 use super::args::Hunt;
 use super::counterexample::{self, COMMAND_ROWS};
@@ -103,7 +104,9 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     }
     let mut outcome = find_failures(cli, &space, arguments, &|| started.elapsed(), output)?;
     if outcome.found.is_empty() {
-        let example = |it: Suspect<'_>| it.example(&space.subject, &|seed| space.draw(seed));
+        let example = |it: Suspect<'_>| {
+            ShrunkFailure::of_suspect(&space.subject, it, &|seed| space.draw(seed))
+        };
         let most = if arguments.quiet { 0 } else { EXAMPLES };
         let listed = listed_suspects(&outcome.coverage, arguments).take(most);
         outcome.examples = listed.map(example).collect::<Result<_, _>>()?;
@@ -327,7 +330,7 @@ fn shrink(
         "found: {}. Shrinking it",
         found.failure().map_or("a failure", |failure| &failure.rule)
     ));
-    let finding = found.shrink_until(&space.subject, &|| deadline.is_due());
+    let finding = ShrunkFailure::of(&space.subject, found, &|| deadline.is_due());
     bar.finish_and_clear();
     let finding = finding?;
     let is_told = !(arguments.json || arguments.quiet);

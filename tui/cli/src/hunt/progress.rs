@@ -5,11 +5,10 @@ use std::io::{self, ErrorKind, Write as _};
 use std::path::Path;
 use std::time::Duration;
 
-use orrery_harness::hunt::Coverage;
-use orrery_harness::internal::{NewFiles, lock_file};
-use orrery_harness::sweep::{ProgressError, Shard};
-use orrery_harness::write_atomically;
+use orrery_run::files::{NewFiles, lock_file, write_atomically};
 use orrery_scenarios::Token;
+use orrery_search::hunt::Coverage;
+use orrery_search::sweep::{ProgressError, Shard};
 use same_file::Handle;
 use serde::{Deserialize, Serialize};
 
@@ -156,7 +155,7 @@ fn is_same_hunt(cli: &Cli, saved: &[String], today: &[String]) -> bool {
 /// Opens and locks the file, which is `reserved` if it is new. A device or a pipe needs no lock.
 fn lock(path: &Path, reserved: &mut NewFiles) -> Result<Option<fs::File>, CliError> {
     let failed = |error: io::Error| cannot_write(path, error);
-    let Some(target) = orrery_harness::internal::check_writable(path).map_err(failed)? else {
+    let Some(target) = orrery_run::files::check_writable(path).map_err(failed)? else {
         return Ok(None);
     };
     match reserved.reserve(&target) {

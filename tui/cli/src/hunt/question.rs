@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use orrery_harness::motif::Motif;
-use orrery_harness::shrink::{Deadline, TIME_LIMIT};
+use orrery_explain::counterexample::ShrunkFailure;
+use orrery_run::spec::motif::Motif;
+use orrery_search::shrink::{Deadline, TIME_LIMIT};
 
 use super::{Outcome, SearchSpace, report, search};
 use crate::args::Hunt;
@@ -42,7 +43,8 @@ pub(super) fn hunt(
     }
     let (coverage, found) = search(cli, &space, arguments, &Outcome::default(), elapsed)?;
     let deadline = Deadline::after(TIME_LIMIT);
-    let finding = found.map(|found| found.shrink_until(&space.subject, &|| deadline.is_due()));
+    let finding =
+        found.map(|found| ShrunkFailure::of(&space.subject, found, &|| deadline.is_due()));
     let example = finding.transpose()?.map(|finding| {
         Example::save(cli, finding.counterexample().clone(), rule, arguments.out.as_deref())
     });

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Method, Suspect, Unreached, Unvisited};
-use orrery_harness::internal::is_still_growing;
-use orrery_harness::properties::{PropertyKind, PropertyResult};
-use orrery_harness::report::Failure;
-use orrery_harness::text::{one_line, shell_path};
-use orrery_harness::words::grouped;
+use orrery_explain::counterexample::suspect_lines;
+use orrery_explain::searches;
+use orrery_run::text::{one_line, shell_path};
+use orrery_run::verdict::{Failure, PropertyKind, PropertyResult};
+use orrery_search::hunt::{Coverage, Method, Suspect, Unreached, Unvisited, is_still_growing};
+use orrery_sim::internal::grouped;
 use serde::Serialize;
 
 use super::{Outcome, Saved, SearchSpace, listed_suspects};
@@ -70,7 +70,7 @@ struct FailureJson<'a> {
     story: &'a [String],
     file: Option<&'a str>,
     token: Option<&'a str>,
-    shrinking_stopped_by: Option<orrery_harness::shrink::Stop>,
+    shrinking_stopped_by: Option<orrery_search::shrink::Stop>,
 }
 
 impl<'a> FailureJson<'a> {
@@ -245,7 +245,7 @@ fn suspects(
         let example = outcome.examples.get(place).and_then(Option::as_ref);
         let word = output.paint(Tone::Doubtful, "suspect");
         output.line(format!("{word}  {}", one_line(suspect.kind())))?;
-        suspect.lines(example).iter().try_for_each(|line| output.line(line))?;
+        suspect_lines(*suspect, example).iter().try_for_each(|line| output.line(line))?;
         output.line("")?;
     }
     Ok(())
@@ -279,7 +279,7 @@ fn nothing(
         growth.push_str(", so a longer `--time` sees more");
     }
     output.line(format!("  {steps}; {growth}"))?;
-    output.line(format!("  {}", coverage.reach()))?;
+    output.line(format!("  {}", searches::reach(coverage)))?;
     if coverage.has_timer_beyond_outages() {
         let label = output.paint(Tone::Doubtful, "no pause or partition outlasted that timer:");
         output.line(format!("  {label} raise `swarm.outage` and the length of the run"))?;

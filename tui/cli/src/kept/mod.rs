@@ -7,8 +7,9 @@ mod migrate;
 use std::path::PathBuf;
 
 use orrery_debugger::Keeper;
-use orrery_harness::internal::{NewFiles, write_file};
-use orrery_harness::{Case, Registry};
+use orrery_harness::Registry;
+use orrery_run::files::{NewFiles, write_file};
+use orrery_run::spec::Case;
 use orrery_scenarios::{Catalogue, PlanFile, Token};
 use orrery_sim::plan::Item;
 use serde_json::Value as Json;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use orrery_course::Assignment;
 use orrery_course::grading::{Course, Installation, Kit};
-use orrery_harness::text::shell_path;
+use orrery_run::text::shell_path;
 use orrery_scenarios::git_address;
 
 use super::args::{ExportCourse, NewCourse};

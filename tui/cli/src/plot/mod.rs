@@ -6,9 +6,9 @@ mod text;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use orrery_harness::figure::chart::{decimal, range};
-use orrery_harness::internal::write_file;
-use orrery_harness::sweep::Column;
+use orrery_explain::figure::{decimal, range};
+use orrery_run::files::write_file;
+use orrery_search::sweep::Column;
 
 use super::output::Output;
 use super::output_files::{cannot_write, exit_after_writing};

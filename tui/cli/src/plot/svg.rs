@@ -1,7 +1,7 @@
 //! Plots as SVG, one below the other.
 
 use orrery_debugger::export::{SERIES, escaped};
-use orrery_harness::figure::chart::{decimal, scaled};
+use orrery_explain::figure::{decimal, scaled};
 
 use super::Plot;
 

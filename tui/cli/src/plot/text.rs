@@ -2,7 +2,7 @@
 
 use std::iter::repeat_n;
 
-use orrery_harness::figure::chart::{columns, scaled};
+use orrery_explain::figure::{columns, scaled};
 
 use super::Plot;
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use orrery_harness::motif::parts;
+use orrery_run::spec::motif::parts;
 use orrery_sim::Vocabulary;
 use orrery_sim::predicate::{EventKind, PredicateError};
 

@@ -1,13 +1,14 @@
 //! `orrery explore --find`.
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::explore::{
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::runner::Mistake;
+use orrery_run::spec::{Case, Never, RunOptions};
+use orrery_run::verdict::{PropertyStatus, Report};
+use orrery_search::explore::{
     Exclusion, ExploreOptions, Explored, SearchBounds, exclusion, explore_steps_with,
+    mistake_remains,
 };
-use orrery_harness::never::{Mistake, Never};
-use orrery_harness::properties::PropertyStatus;
-use orrery_harness::words::counted;
-use orrery_harness::{Case, Report, RunOptions};
+use orrery_sim::internal::counted;
 
 use super::reading::proposal;
 use super::{Answer, Example, faults};
@@ -152,7 +153,13 @@ impl<'a> Question<'a> {
             if gap.is_some() {
                 return true;
             }
-            mistake.remains(subject.definition(), case, &options, &resources(self.arguments))
+            mistake_remains(
+                mistake,
+                subject.definition(),
+                case,
+                &options,
+                &resources(self.arguments),
+            )
         };
         let mut doubts = self.mistakes.iter().find(remains).map(told).unwrap_or_default();
         doubts.extend(self.exclusion(&options).as_ref().map(advised));

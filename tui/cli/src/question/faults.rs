@@ -1,7 +1,7 @@
 //! The faults of the runs that serve a question.
 
-use orrery_harness::case::Swarm;
-use orrery_harness::{Case, RunOptions, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::{Case, RunOptions, Swarm};
 use orrery_sim::ledger::Family;
 use orrery_sim::{Probability, SimTime};
 

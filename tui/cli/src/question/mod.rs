@@ -7,10 +7,10 @@ mod reading;
 
 use std::path::Path;
 
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::explore::SearchBounds;
-use orrery_harness::never::Never;
-use orrery_harness::text::shell_path;
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::spec::Never;
+use orrery_run::text::shell_path;
+use orrery_search::explore::SearchBounds;
 use serde::Serialize;
 
 use super::counterexample::{self, COMMAND_ROWS};

@@ -1,8 +1,9 @@
 //! Reads a question, and tells its mistakes.
 
-use orrery_harness::never::{Mistake, Never, operation_answered};
-use orrery_harness::text::shell_word;
-use orrery_harness::{Case, RunOptions, Subject};
+use orrery_harness::Subject;
+use orrery_run::runner::{Mistake, operation_answered};
+use orrery_run::spec::{Case, Never, RunOptions};
+use orrery_run::text::shell_word;
 use orrery_sim::predicate::PredicateError;
 
 use super::correction::Corrector;

@@ -6,10 +6,14 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use orrery_harness::live::LiveSession;
-use orrery_harness::recording::{Recorder, Source};
-use orrery_harness::{Case, Definition, Registry, Session, write_atomically};
+use orrery_explain::live::LiveSession;
+use orrery_explain::recording::{Recorder, Source};
+use orrery_explain::session::Session;
+use orrery_harness::Registry;
 use orrery_real::Service;
+use orrery_run::files::write_atomically;
+use orrery_run::protocol::Definition;
+use orrery_run::spec::Case;
 use orrery_scenarios::{Override, Scenario};
 use orrery_sim::NodeId;
 use serde::{Deserialize, Serialize};

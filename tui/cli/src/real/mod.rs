@@ -8,11 +8,11 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{self, Child, Stdio};
 
-use orrery_harness::host::Hosting;
-use orrery_harness::internal::{NewFiles, has_content};
-use orrery_harness::recording::{self, Recorder, Source};
-use orrery_harness::text::shell_path;
-use orrery_harness::{Report, Verdict};
+use orrery_explain::recording::{self, Recorder, Source};
+use orrery_run::files::{NewFiles, has_content};
+use orrery_run::protocol::host::Hosting;
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{Report, Verdict};
 use orrery_sim::NodeId;
 
 use super::args::Merge;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use orrery_course::{Assignment, FileChange, Language, Marker, files};
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_run::text::{shell_path, shell_word};
 
 use super::args::{Action, Assignments, Start};
 use super::author::note_unused_files;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use orrery_course::{Assignment, Error, files};
-use orrery_harness::text::shell_path;
+use orrery_run::text::shell_path;
 
 use super::args::NewAssignment;
 use super::{check, mutants};

@@ -7,7 +7,7 @@ use orrery_course::{
     strength, untested_timeouts,
 };
 use orrery_harness::sim::text::{joined, plural};
-use orrery_harness::text::shell_word;
+use orrery_run::text::shell_word;
 use serde_json::{Value as Json, json};
 
 use super::args::NewAssignment;

@@ -17,8 +17,8 @@ mod test;
 use std::path::Path;
 
 use orrery_course::{Error, Language, Marker, Options, Requirement, WorkingFolder};
-use orrery_harness::Case;
 use orrery_process::lab::Layout;
+use orrery_run::spec::Case;
 
 use super::output::Output;
 use super::{Cli, CliError, Exit};

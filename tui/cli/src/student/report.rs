@@ -3,8 +3,8 @@
 use std::io;
 
 use orrery_course::{Assignment, Outcome, Remark, Verdict};
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::text::one_line;
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::text::one_line;
 
 use super::breakpoints::Advice;
 use crate::counterexample::{self, COMMAND_ROWS};

@@ -9,8 +9,8 @@ use orrery_course::{
 };
 use orrery_debugger::terminal;
 use orrery_harness::Registry;
-use orrery_harness::text::shell_path;
 use orrery_process::lab::Layout;
+use orrery_run::text::shell_path;
 use serde::Serialize;
 
 use super::args::Test;

@@ -3,11 +3,11 @@
 use std::sync::{Mutex, PoisonError};
 
 use indicatif::ProgressBar;
-use orrery_harness::CaseError;
-use orrery_harness::shrink::Deadline;
-use orrery_harness::sweep::{Sweep, SweepReport, SweepResults};
-use orrery_harness::words::grouped;
+use orrery_run::spec::CaseError;
+use orrery_search::shrink::Deadline;
+use orrery_search::sweep::{Sweep, SweepReport, SweepResults};
 use orrery_sim::Duration;
+use orrery_sim::internal::grouped;
 
 use crate::environment;
 use crate::output::Output;

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use orrery_harness::sweep::{self as engine, Shard, SweepOptions, SweepResults};
-use orrery_harness::text::shell_word;
-use orrery_harness::words::grouped;
+use orrery_run::text::shell_word;
 use orrery_scenarios::{Override, Scenario};
+use orrery_search::sweep::{Shard, SweepOptions, SweepResults};
+use orrery_sim::internal::grouped;
 
 use crate::args::{Sweep, Which};
 use crate::output::Output;
@@ -116,7 +116,7 @@ fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepR
         progress: &|done, _| bar.set_position(done),
     };
     let (subject, case) = (&resolved.subject, &resolved.case);
-    let sweep = engine::Sweep::new(subject, case, seeds, Shard::WHOLE, &options);
+    let sweep = subject.sweep(case, seeds, Shard::WHOLE, &options);
     Ok(interrupt::results(sweep, resolved, None, &bar)?)
 }
 

@@ -1,6 +1,6 @@
 //! `orrery merge`: merges the progress files of a sweep's parts, and prints the report of the whole sweep.
 
-use orrery_harness::sweep as engine;
+use orrery_search::sweep as engine;
 
 use crate::args::Merge;
 use crate::file_kind::FileKind;

@@ -8,12 +8,14 @@ mod report;
 mod surroundings;
 
 use indicatif::ProgressBar;
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepResults};
-use orrery_harness::text::{shell_path, shell_word};
-use orrery_harness::words::grouped;
-use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_explain::counterexample::Counterexample;
+use orrery_run::spec::{Case, RunOptions};
+use orrery_run::text::{shell_path, shell_word};
+use orrery_run::verdict::Verdict;
 use orrery_scenarios::{Override, Scenario, Token};
+use orrery_search::sweep as engine;
+use orrery_search::sweep::{ProgressError, Shard, SweepOptions, SweepResults};
+use orrery_sim::internal::grouped;
 
 use super::args::{ShardChoice, Sweep, Which};
 use super::file_kind::FileKind;
@@ -57,7 +59,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         failures_shown: arguments.failures.unwrap_or(10),
         progress: &heard,
     };
-    let mut sweep = engine::Sweep::new(&resolved.subject, &resolved.case, seeds, shard, &options);
+    let mut sweep = resolved.subject.sweep(&resolved.case, seeds, shard, &options);
     if let Some(path) = &arguments.progress {
         sweep = resumed(cli, sweep, &resolved, arguments, path)?;
     }

@@ -2,17 +2,16 @@
 
 use std::io;
 
-use orrery_harness::Verdict;
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::internal::{labelled, slowest_recovery};
-use orrery_harness::progress::Answer;
-use orrery_harness::properties::{PropertyKind, PropertyStatus};
-use orrery_harness::sweep::{
-    AnswerOfRuns, FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader,
-    SweepReport, SweepResults,
-};
-use orrery_harness::words::grouped;
+use orrery_explain::counterexample::Counterexample;
+use orrery_explain::report::labelled;
+use orrery_explain::searches;
+use orrery_run::verdict::{Answer, PropertyKind, PropertyStatus, Verdict};
 use orrery_scenarios::significant;
+use orrery_search::sweep::{
+    AnswerOfRuns, FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader,
+    SweepReport, SweepResults, slowest_recovery,
+};
+use orrery_sim::internal::grouped;
 use orrery_sim::text::in_seconds;
 
 use crate::output::{Output, Tone};
@@ -321,7 +320,7 @@ fn properties(results: &SweepResults, output: &mut Output) -> Result<(), CliErro
         output.line(format!("  {label:9} {name}: in {count} of {runs} runs{rest}"))?;
     }
     if results.report.as_expected
-        && let Some(recovery) = slowest_recovery(results)
+        && let Some(recovery) = slowest_recovery(results).map(searches::recovery)
     {
         output.line(format!("  goals     {recovery}"))?;
     }

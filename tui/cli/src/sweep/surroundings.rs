@@ -1,6 +1,6 @@
 //! `--shard auto`: determines the shard of a process from the environment variables of a batch system or a CI service.
 
-use orrery_harness::sweep::Shard;
+use orrery_search::sweep::Shard;
 
 /// Returns the value of an environment variable.
 type Variable<'a> = &'a dyn Fn(&str) -> Option<String>;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use orrery_harness::internal::{NewFiles, write_file};
-use orrery_harness::text::shell_path;
+use orrery_run::files::{NewFiles, write_file};
+use orrery_run::text::shell_path;
 use orrery_scenarios::{installed_folder, local_sources};
 
 use crate::environment;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_harness::session::{NodeView, Row};
+use orrery_explain::events::{NodeView, Row};
 use orrery_sim::{NodeId, Value};
 
 use crate::input::action::Action;

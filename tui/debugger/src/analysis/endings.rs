@@ -1,7 +1,7 @@
 //! Tries other random endings of the run, step by step between keys: some from the cursor, or many from the whole run,
 //! which shows when a failure became inevitable.
 
-use orrery_harness::inevitable::{Draws, Endings, Inevitability, Inquiry, decider, failure};
+use orrery_explain::inevitable::{Draws, Endings, Inevitability, Inquiry, decider, failure};
 
 use crate::panes::words;
 use crate::state::model::Model;

@@ -1,7 +1,7 @@
 //! Explores what else can follow the event at the cursor. Unlike random endings, this covers every order of events.
 
-use orrery_harness::explore::{Counterexample, Exploration, ExploreOptions, Faults, Finding};
-use orrery_harness::report::Failure;
+use orrery_run::verdict::Failure;
+use orrery_search::explore::{Counterexample, Exploration, ExploreOptions, Faults, Finding};
 
 use super::question::Next;
 use crate::input::prompt::Question;

@@ -2,12 +2,11 @@
 //!
 //! With any number of timers, most searches never end. So their number rises, and a "no" names the last that was explored fully.
 
-use orrery_harness::Case;
-use orrery_harness::explore::{
-    Exclusion, Exploration, ExploreOptions, Faults, Finding, Resources, exclusion,
+use orrery_explain::session::{Session, SessionError};
+use orrery_run::spec::{Case, Never};
+use orrery_search::explore::{
+    Exclusion, Exploration, ExploreOptions, Faults, Finding, Resources, exclusion, mistake_remains,
 };
-use orrery_harness::never::Never;
-use orrery_harness::session::{Session, SessionError};
 use orrery_sim::text::plural;
 
 use super::exploration::menu;
@@ -142,7 +141,9 @@ impl Model {
         let definition = runner.definition();
         let case = self.session().case()?;
         let mut mistakes = rule.mistakes(definition, std::slice::from_ref(case)).into_iter();
-        match mistakes.find(|it| it.remains(definition, case, options, &Resources::default())) {
+        match mistakes
+            .find(|it| mistake_remains(it, definition, case, options, &Resources::default()))
+        {
             Some(mistake) => Some(mistake.problem),
             None => self.exclusion(rule, options).map(|exclusion| exclusion.reason),
         }

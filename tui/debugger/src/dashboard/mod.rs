@@ -10,7 +10,7 @@ use std::time::Duration;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use orrery_harness::sweep::{FailedSeed, Follower, ProgressError, SweepHeader, SweepReport};
+use orrery_search::sweep::{FailedSeed, Follower, ProgressError, SweepHeader, SweepReport};
 
 use crate::input::action::Action;
 use crate::input::key::Key;

@@ -3,8 +3,8 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use orrery_harness::Verdict;
-use orrery_harness::sweep::{FailedSeed, Reached};
+use orrery_run::verdict::Verdict;
+use orrery_search::sweep::{FailedSeed, Reached};
 
 use crate::input::keys::{self, Context};
 use crate::panes::header::hint_line;

@@ -1,6 +1,7 @@
 //! What the editor needs from the command line, which a program or a browser may lack.
 
-use orrery_harness::{Case, Subject};
+use orrery_harness::Subject;
+use orrery_run::spec::Case;
 use orrery_scenarios::{Override, Scenario};
 
 /// Reads lines such as `raft --partition leader@2s..5s`.

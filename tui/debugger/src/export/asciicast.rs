@@ -8,7 +8,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use serde_json::json;
 
-use orrery_harness::Mark;
+use orrery_explain::events::Mark;
 
 use crate::input::action::Action;
 use crate::state::model::Model;

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{Row, RowKind, Session};
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::session::Session;
 use unicode_width::UnicodeWidthStr as _;
 
 /// In points: the distance between two events, and the width of a character.

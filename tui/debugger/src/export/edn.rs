@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use orrery_check::formats::write_edn;
 use orrery_check::record::RecordKind;
-use orrery_harness::session::Session;
+use orrery_explain::session::Session;
 
 use super::ExportError;
 
@@ -19,7 +19,7 @@ pub(super) fn export(
     let mut records = match (session.case(), session.marks().last()) {
         // The history comes from a second run, which must not go further than this one has.
         (Some(case), Some(last)) if !session.is_complete() => {
-            let so_far = orrery_harness::Case { stop_at: last.time, ..case.clone() };
+            let so_far = orrery_run::spec::Case { stop_at: last.time, ..case.clone() };
             session.reopen(&so_far)?.history()?
         }
         _ => session.history()?,

@@ -1,8 +1,8 @@
 //! The protocol's figure as SVG.
 
-use orrery_harness::figure::chart::{scaled, seconds};
-use orrery_harness::figure::circle::{Circle, RADIUS, point};
-use orrery_harness::figure::{Chart, Figure, Grid, Layout, Shape, Span};
+use orrery_explain::figure::{
+    Chart, Circle, Figure, Grid, Layout, RADIUS, Shape, Span, point, scaled, seconds,
+};
 use orrery_sim::figure::{Stage, TURN, Tone};
 
 use crate::render::text::Line;

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use orrery_harness::MarkKind;
-use orrery_harness::report::Failure;
-use orrery_harness::session::{NodeView, SessionError};
+use orrery_explain::events::{MarkKind, NodeView};
+use orrery_explain::session::SessionError;
+use orrery_run::verdict::Failure;
 use serde_json::{Map, Value as Json, json};
 
 use crate::state::model::Model;
@@ -106,7 +106,7 @@ fn data(model: &mut Model, moments: &[u64]) -> Result<String, SessionError> {
         {
             let mut event = super::jsonl::event(&row);
             event["text"] = row.time.to_string().into();
-            event["line"] = orrery_harness::shrink::event_line(&row).into();
+            event["line"] = orrery_explain::trace::event_line(&row).into();
             if let Some(note) = model.note(number) {
                 event["note"] = note.into();
             }

@@ -3,7 +3,8 @@
 use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{Row, RowKind, Session};
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::session::Session;
 use orrery_sim::step::Arrival;
 use serde_json::{Map, Value as Json, json};
 

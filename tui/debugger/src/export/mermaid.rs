@@ -4,7 +4,8 @@
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{Row, RowKind, Session};
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::session::Session;
 use orrery_sim::NodeId;
 use orrery_sim::step::Arrival;
 

@@ -32,7 +32,8 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use orrery_check::text::clip;
-use orrery_harness::session::{Row, Session, SessionError};
+use orrery_explain::events::Row;
+use orrery_explain::session::{Session, SessionError};
 use serde_json::Value as Json;
 
 use crate::input::key::Key;

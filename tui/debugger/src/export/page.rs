@@ -1,6 +1,6 @@
 //! What the lab in a browser shows of the moment at the cursor.
 
-use orrery_harness::figure::{Chart, Figure};
+use orrery_explain::figure::{Chart, Figure};
 use ratatui::buffer::Buffer;
 
 use super::asciicast;

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{OperationView, Row, RowKind, Session};
+use orrery_explain::events::{OperationView, Row, RowKind};
+use orrery_explain::session::Session;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
 use serde_json::{Value as Json, json};

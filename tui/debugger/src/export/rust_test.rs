@@ -1,9 +1,9 @@
 //! A Rust test that reproduces the run. If the run failed, the test requires that it passes, so the test fails until the
 //! problem is fixed. If the run has a planted bug, the test requires that the bug is caught.
 
-use orrery_harness::Verdict;
-use orrery_harness::session::Session;
-use orrery_harness::text::one_line;
+use orrery_explain::session::Session;
+use orrery_run::text::one_line;
+use orrery_run::verdict::Verdict;
 
 use super::ExportError;
 

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{RowKind, Session};
+use orrery_explain::events::RowKind;
+use orrery_explain::session::Session;
 use orrery_sim::NodeId;
 use orrery_sim::step::Arrival;
 use serde_json::{Map, Value as Json};

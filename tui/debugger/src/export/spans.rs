@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use orrery_harness::session::{OperationView, RowKind, Session, SessionError};
-use orrery_harness::{FaultWord, MarkKind};
+use orrery_explain::events::{FaultWord, MarkKind, OperationView, RowKind};
+use orrery_explain::session::{Session, SessionError};
 use orrery_sim::plan::NodeChange;
 use orrery_sim::{NodeId, SimTime};
 

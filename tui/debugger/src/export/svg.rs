@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use orrery_check::text::clip;
 use orrery_check::xml::{svg_line, svg_text};
-use orrery_harness::marks::leads;
-use orrery_harness::session::{Row, RowKind, Session, SessionError};
+use orrery_explain::events::{Row, RowKind, leads};
+use orrery_explain::session::{Session, SessionError};
 use orrery_sim::step::Arrival;
 use orrery_sim::{NodeId, SimTime};
 

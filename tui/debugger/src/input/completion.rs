@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::motif::{Motif, parts};
-use orrery_harness::scan::Words;
+use orrery_explain::session::scan::Words;
+use orrery_run::spec::motif::{Motif, parts};
 use orrery_sim::groups::Groups;
 use orrery_sim::predicate::{EventKind, LEADER, Place, Who};
 use orrery_sim::{NodeId, Predicate};

@@ -1,7 +1,7 @@
 //! Breakpoints in the words of the screen, such as `Vote no` or `n5 → leader`.
 
-use orrery_harness::motif::{self, Motif};
-use orrery_harness::session::Session;
+use orrery_explain::session::Session;
+use orrery_run::spec::motif::{self, Motif};
 use orrery_sim::Vocabulary;
 
 use crate::panes::words::row_line;

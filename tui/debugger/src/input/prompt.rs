@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::motif::Motif;
-use orrery_harness::scan;
+use orrery_explain::session::scan;
+use orrery_run::spec::motif::Motif;
 use orrery_sim::plan::{Action as Intervention, Target};
 use orrery_sim::predicate::{EventKind, PredicateError, column_name};
 use orrery_sim::{ClientId, NodeId};
@@ -165,7 +165,7 @@ impl Model {
                 fields.extend(
                     headings
                         .filter(|it| !it.contains('.') && *it != "epoch")
-                        .filter_map(|it| orrery_harness::intern(&column_name(it)).ok()),
+                        .filter_map(|it| orrery_run::support::constant(&column_name(it)).ok()),
                 );
             }
         }

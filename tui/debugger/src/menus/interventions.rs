@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::session::{FlightView, NodeView, WorldView};
+use orrery_explain::events::{FlightView, NodeView, WorldView};
 use orrery_sim::plan::{
     Action as Intervention, ActionKind, Behaviour, Cut, DiskFault, Disturbance, Flapping,
     LinkFault, MessageFilter, PartMut, Target,

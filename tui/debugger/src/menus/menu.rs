@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::explore::Faults;
+use orrery_search::explore::Faults;
 use orrery_sim::plan::Action as Intervention;
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;

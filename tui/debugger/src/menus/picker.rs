@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use orrery_harness::Session;
+use orrery_explain::session::Session;
 use orrery_scenarios::topics::{Entry, Index, Kind};
 use orrery_scenarios::{Catalogue, Scenario};
 use ratatui::buffer::Buffer;

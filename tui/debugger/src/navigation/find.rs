@@ -1,7 +1,7 @@
 //! Searches the events for a text, and marks events.
 
-use orrery_harness::session::{Row, RowKind};
-use orrery_harness::why;
+use orrery_explain::events::{Row, RowKind};
+use orrery_explain::session::why;
 
 use crate::menus::menu::{Entry, List, Menu, Then};
 use crate::state::model::Model;

@@ -2,9 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use orrery_harness::marks::News;
-use orrery_harness::session::Session;
-use orrery_harness::{Mark, MarkKind};
+use orrery_explain::events::{Mark, MarkKind, News};
+use orrery_explain::session::Session;
 use orrery_sim::plan::{ActionKind, NodeChange, Version};
 use orrery_sim::step::Arrival;
 use orrery_sim::{NodeId, Sequence, SimTime};

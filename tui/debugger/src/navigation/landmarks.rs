@@ -1,6 +1,6 @@
 //! Landmarks: important moments of the run, of all kinds or of one.
 
-use orrery_harness::{Mark, MarkKind};
+use orrery_explain::events::{Mark, MarkKind};
 
 use crate::input::action::Action;
 use crate::menus::menu::{Entry, Menu, Then};

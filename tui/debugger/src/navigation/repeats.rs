@@ -1,6 +1,6 @@
 //! Merges landmarks in a row that say the same about different nodes.
 
-use orrery_harness::MarkKind;
+use orrery_explain::events::MarkKind;
 use orrery_sim::NodeId;
 use orrery_sim::text::joined;
 

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use orrery_harness::internal::{self, Headline};
-use orrery_harness::report::{Failure, FailureKind};
-use orrery_harness::session::{Row, RowKind};
-use orrery_harness::standing::Standing;
-use orrery_harness::words::{self, from_until, seconds};
-use orrery_harness::{Mark, MarkKind};
+use orrery_explain::events::words::{self, from_until};
+use orrery_explain::events::{Mark, MarkKind, Row, RowKind};
+use orrery_explain::report::{Standing, Tone};
+use orrery_explain::story_view::Headline;
+use orrery_run::verdict::{Failure, FailureKind};
 use orrery_sim::SimTime;
+use orrery_sim::internal::seconds;
 use orrery_sim::plan::{Action as Intervention, ActionKind};
 
 use super::place::Place;
@@ -173,7 +173,7 @@ impl Model {
             when: if headline.announces_jump { String::new() } else { when },
             text: headline.text.clone(),
             cause: headline.cause.clone(),
-            is_fault: headline.tone == internal::Tone::Fault,
+            is_fault: headline.tone == Tone::Fault,
             announces_jump: headline.announces_jump,
         }
     }

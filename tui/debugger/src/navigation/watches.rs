@@ -1,8 +1,8 @@
 //! Searches along the whole run, step by step: for breakpoints, and for a place that the user wants to reach.
 
-use orrery_harness::motif::Motif;
-use orrery_harness::scan::{Scanner, Words};
-use orrery_harness::session::{Session, SessionError};
+use orrery_explain::session::scan::{Scanner, Words};
+use orrery_explain::session::{Session, SessionError};
+use orrery_run::spec::motif::Motif;
 
 use crate::input::phrase::Phrase;
 use crate::state::model::Model;

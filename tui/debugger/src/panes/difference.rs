@@ -4,7 +4,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use orrery_harness::figure::Layout;
+use orrery_explain::figure::Layout;
 
 use crate::analysis::difference::Difference;
 use crate::render::frame::{self, Caption};

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::MarkKind;
-use orrery_harness::figure::Figure;
-use orrery_harness::session::{EffectKind, NodeView, Row, RowKind};
+use orrery_explain::events::{MarkKind, NodeView, Row, RowKind};
+use orrery_explain::figure::Figure;
+use orrery_run::notation::EffectKind;
 use orrery_sim::step::Arrival;
 use orrery_sim::text::and_more;
 use orrery_sim::{ClientId, NodeId, Value};
@@ -70,7 +70,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         lines.push(theme.line(Tone::Violation, text));
         let printed = row.effects_of(EffectKind::Print).collect::<Vec<_>>().join("\n");
         lines.extend(
-            orrery_harness::traceback::exception(&printed)
+            orrery_run::text::traceback::exception(&printed)
                 .map(|exception| labelled(theme, "raised", exception)),
         );
     }
@@ -135,7 +135,7 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
     match &row.kind {
         RowKind::Start => format!("{node} starts for the first time"),
         RowKind::Arrive { message, fate, is_copy, .. } => {
-            let fate = orrery_harness::words::fate(*fate).unwrap_or("arrives");
+            let fate = orrery_explain::events::words::fate(*fate).unwrap_or("arrives");
             let copy = if *is_copy { " (a copy)" } else { "" };
             format!("{}{to}{} {}{copy} {fate}", message.from, message.to, row.title)
         }

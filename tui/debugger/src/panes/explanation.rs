@@ -1,10 +1,9 @@
 //! Explains the verdict of the run: the violated rule, the conflicting facts, the smallest history that shows the
 //! violation, and its causes.
 
-use orrery_harness::Verdict;
-use orrery_harness::report::Failure;
-use orrery_harness::session::RowKind;
-use orrery_harness::why;
+use orrery_explain::events::RowKind;
+use orrery_explain::session::why;
+use orrery_run::verdict::{Failure, Verdict};
 
 use crate::input::action::Action;
 use crate::input::keys::key_of;

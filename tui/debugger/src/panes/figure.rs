@@ -2,7 +2,7 @@
 
 use ratatui::style::Modifier;
 
-use orrery_harness::figure::{Grid, Span};
+use orrery_explain::figure::{Grid, Span};
 use orrery_sim::NodeId;
 
 use crate::render::text::{Line, Pen};

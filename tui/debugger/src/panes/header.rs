@@ -1,6 +1,6 @@
 //! The first line (the title, the position of the cursor and the verdict) and the last lines (messages, prompts and keys).
 
-use orrery_harness::words::seconds;
+use orrery_sim::internal::seconds;
 use orrery_sim::text::plural;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;

@@ -3,9 +3,8 @@
 use std::ops::Range;
 
 use orrery_check::text::clip;
-use orrery_harness::properties::{PropertyKind, PropertyStatus};
-use orrery_harness::report::{Failure, GoalReport};
-use orrery_harness::session::OperationView;
+use orrery_explain::events::OperationView;
+use orrery_run::verdict::{Failure, GoalReport, PropertyKind, PropertyStatus};
 use orrery_sim::SimTime;
 use unicode_width::UnicodeWidthStr as _;
 

@@ -1,7 +1,6 @@
 //! The colour of a message, which the diagram and the wires share.
 
-use orrery_harness::internal::Fate;
-use orrery_harness::session::{Row, RowKind};
+use orrery_explain::events::{Fate, Row, RowKind};
 
 use super::story::scene::Meaning;
 use crate::render::theme::Tone;

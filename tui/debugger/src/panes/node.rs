@@ -1,6 +1,6 @@
 //! One node at the cursor: its condition, all fields of its state, its timers and its disk.
 
-use orrery_harness::session::NodeView;
+use orrery_explain::events::NodeView;
 use orrery_sim::plan::Behaviour;
 use orrery_sim::{NodeId, SimTime};
 

@@ -1,6 +1,6 @@
 //! The future events at the cursor: messages in flight, held messages, and timers.
 
-use orrery_harness::session::{FlightView, NodeView, WorldView};
+use orrery_explain::events::{FlightView, NodeView, WorldView};
 use orrery_sim::{NodeId, SimTime};
 
 use crate::render::text::Line;

@@ -1,7 +1,7 @@
 //! A state as a tree of lines, and what changed in it.
 
 use orrery_check::text::clip;
-use orrery_harness::story::{Notation, key_text};
+use orrery_run::notation::{Notation, key_text};
 use orrery_sim::Value;
 use orrery_sim::figure::Strip;
 use orrery_sim::internal::{Difference, differences};

@@ -3,8 +3,8 @@
 //! It is about the run up to the cursor, so it gives nothing away. With the details, the line
 //! adds an *outlook*: how the run ends, or why that is not known yet.
 
-use orrery_harness::properties::{PropertyResult, PropertyStatus};
-use orrery_harness::standing::Standing;
+use orrery_explain::report::Standing;
+use orrery_run::verdict::{PropertyResult, PropertyStatus};
 
 use super::words;
 use crate::render::text::Line;

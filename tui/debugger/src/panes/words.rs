@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-pub(crate) use orrery_harness::marks::leads;
-use orrery_harness::marks::{Mark, MarkKind};
-use orrery_harness::report::Verdict;
-use orrery_harness::session::{Row, RowKind, Session};
-use orrery_harness::standing::Standing;
-use orrery_harness::words;
+pub(crate) use orrery_explain::events::leads;
+use orrery_explain::events::{Mark, MarkKind, Row, RowKind, words};
+use orrery_explain::report::Standing;
+use orrery_explain::session::Session;
+use orrery_run::verdict::Verdict;
 use orrery_sim::step::Arrival;
 use orrery_sim::text::{in_seconds, separated};
 use orrery_sim::{ClientId, Duration, NodeId, SimTime};
@@ -226,7 +225,7 @@ pub(super) fn standing(standing: &Standing, theme: &Theme) -> Line {
         Standing::Safe => (theme.signs.good, Tone::Good),
         Standing::Stalled(_) | Standing::GoalMissed(_) => (STALLED, Tone::Fault),
         Standing::Violated(_) => (theme.signs.bad, Tone::Violation),
-        _ => ("?", Tone::Bad),
+        Standing::Unknown => ("?", Tone::Bad),
     };
     theme.line(tone, format!("{sign} {}", standing.headline()))
 }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use orrery_check::text::{clip, fitting};
-use orrery_harness::text::shown;
+use orrery_run::text::shown;
 use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use ratatui::buffer::Buffer;
@@ -160,7 +160,7 @@ fn split_at_width(text: &str, width: usize) -> (&str, &str) {
     text.split_at(fitting(text, width).len().max(first_letter))
 }
 
-pub use orrery_harness::words::grouped;
+pub use orrery_sim::internal::grouped;
 
 /// Writes into one area of a buffer and nowhere else. Positions count from the area's corner.
 pub(crate) struct Pen<'a> {

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use orrery_harness::figure::{Shape, Span};
+use orrery_explain::figure::{Shape, Span};
 use orrery_sim::figure::{self, Stage};
 use orrery_sim::groups::Groups;
 use ratatui::style::{Color, Modifier, Style};

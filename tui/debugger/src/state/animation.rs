@@ -7,9 +7,9 @@
 
 use std::collections::VecDeque;
 
-use orrery_harness::MarkKind;
-use orrery_harness::figure::Figure;
-use orrery_harness::properties::PropertyResult;
+use orrery_explain::events::MarkKind;
+use orrery_explain::figure::Figure;
+use orrery_run::verdict::PropertyResult;
 use orrery_sim::SimTime;
 
 use super::model::{Model, SPEEDS};

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_harness::session::Session;
-use orrery_harness::text::shell_path;
-use orrery_harness::{Case, describe};
+use orrery_explain::events::describe;
+use orrery_explain::session::Session;
+use orrery_run::spec::Case;
+use orrery_run::text::shell_path;
 use orrery_sim::plan::{Action as Intervention, Target};
 use serde_json::Value as Json;
 

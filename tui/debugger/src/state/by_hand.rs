@@ -1,7 +1,6 @@
 //! The user as the network: applies a verb to the selected message, timer or node.
 
-use orrery_harness::MarkKind;
-use orrery_harness::session::RowKind;
+use orrery_explain::events::{MarkKind, RowKind};
 use orrery_sim::Duration;
 use orrery_sim::plan::{Action as Intervention, Cut, Item, MessageAddress, Target};
 use orrery_sim::text::plural;

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use orrery_harness::figure::{Chart, Curve, Figure};
-use orrery_harness::session::NodeView;
+use orrery_explain::events::NodeView;
+use orrery_explain::figure::{Chart, Curve, Figure};
 use orrery_sim::{SimTime, Value};
 
 use super::model::Model;

@@ -1,8 +1,8 @@
 //! Free play: the run is made a little ahead of the cursor, and has no end.
 
-use orrery_harness::Case;
-use orrery_harness::play::Request;
-use orrery_harness::standing::Standing;
+use orrery_explain::report::Standing;
+use orrery_explain::session::play::Request;
+use orrery_run::spec::Case;
 use orrery_scenarios::Override;
 use orrery_sim::plan::{Action as Intervention, Item, Target};
 use orrery_sim::{ClientId, NodeId};
@@ -34,7 +34,7 @@ pub(super) fn with_end(overrides: &[Override], case: &Case) -> Vec<Override> {
 
 /// Makes a session of free play past its last change. Returns `overrides` with that end.
 pub fn played_overrides(
-    session: &mut dyn orrery_harness::Session,
+    session: &mut dyn orrery_explain::session::Session,
     overrides: &[Override],
 ) -> Option<Vec<Override>> {
     let case = session.case()?;

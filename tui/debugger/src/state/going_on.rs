@@ -1,6 +1,7 @@
 //! Lets a run go on: after a change by hand, so that its consequences can be seen, and at its end, if the user asks for more.
 
-use orrery_harness::{Case, Session};
+use orrery_explain::session::Session;
+use orrery_run::spec::Case;
 use orrery_sim::{Duration, SimTime};
 
 use super::model::Model;

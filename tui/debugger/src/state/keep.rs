@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::{Case, Session};
+use orrery_explain::session::Session;
+use orrery_run::spec::Case;
 use orrery_sim::SimTime;
 use orrery_sim::plan::Item;
 use serde::{Deserialize, Serialize};

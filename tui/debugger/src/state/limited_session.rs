@@ -3,19 +3,18 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use orrery_harness::explore::{Exploration, ExploreOptions};
-use orrery_harness::fault::Fault;
-use orrery_harness::figure::{Curve, Figure};
-use orrery_harness::history::Record;
-use orrery_harness::internal::WalkthroughBuilder;
-use orrery_harness::marks::News;
-use orrery_harness::motif::Motif;
-use orrery_harness::properties::PropertyResult;
-use orrery_harness::report::{Report, Verdict};
-use orrery_harness::scan::Scanner;
-use orrery_harness::session::{Header, NodeView, Row, Session, SessionError, WorldView};
-use orrery_harness::story::Notation;
-use orrery_harness::{Case, Mark};
+use orrery_check::record::Record;
+use orrery_explain::events::fault::Fault;
+use orrery_explain::events::{Mark, News, NodeView, Row, WorldView};
+use orrery_explain::figure::{Curve, Figure};
+use orrery_explain::session::scan::Scanner;
+use orrery_explain::session::{Header, Session, SessionError};
+use orrery_explain::story_view::WalkthroughBuilder;
+use orrery_run::notation::Notation;
+use orrery_run::spec::Case;
+use orrery_run::spec::motif::Motif;
+use orrery_run::verdict::{PropertyResult, Report, Verdict};
+use orrery_search::explore::{Exploration, ExploreOptions};
 use orrery_sim::groups::Groups;
 use orrery_sim::plan::{Action as Intervention, MessageAddress};
 use orrery_sim::{NodeId, Sequence, Value, Vocabulary};
@@ -78,7 +77,7 @@ impl Session for LimitedSession {
         self.session.is_routine(event)
     }
 
-    fn stall(&self) -> Option<orrery_harness::standing::Stall> {
+    fn stall(&self) -> Option<orrery_explain::report::Stall> {
         self.session.stall()
     }
 

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use orrery_harness::session::{NodeView, Row, Session, SessionError};
-use orrery_harness::{Case, Mark};
+use orrery_explain::events::{Mark, NodeView, Row};
+use orrery_explain::session::{Session, SessionError};
+use orrery_run::spec::Case;
 use orrery_sim::{NodeId, SimTime};
 
 use crate::export::{self, Format};

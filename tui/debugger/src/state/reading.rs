@@ -1,7 +1,6 @@
 //! Shows the fields of the selected message or node in the details.
 
-use orrery_harness::internal::Fate;
-use orrery_harness::session::Row;
+use orrery_explain::events::{Fate, Row};
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::{NodeId, SimTime, Value};
 

@@ -1,6 +1,7 @@
 //! Changes that a page makes to earlier interventions. They repeat the run from its start.
 
-use orrery_harness::{Session, describe};
+use orrery_explain::events::describe;
+use orrery_explain::session::Session;
 use orrery_sim::plan::{Action as Intervention, Item, Trigger};
 use serde_json::Value as Json;
 

@@ -4,8 +4,7 @@
 //! Up and Down move. Every run offers the messages of its diagram and its nodes. In free play time stands still, so the list
 //! begins with the *pending* offers: the messages and timers of which the user can make one happen next.
 
-use orrery_harness::internal::{Fate, Message as LoggedMessage};
-use orrery_harness::session::NodeView;
+use orrery_explain::events::{Fate, Message as LoggedMessage, NodeView};
 use orrery_sim::plan::{Action as Intervention, MessageAddress, Target};
 use orrery_sim::{NodeId, SimTime};
 use serde_json::Value as Json;

@@ -1,6 +1,6 @@
 //! Shares the moment on the screen: `y` copies a command that opens it again.
 
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_run::text::{shell_path, shell_word};
 
 use super::model::Model;
 use super::update::Command;

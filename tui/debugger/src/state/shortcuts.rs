@@ -1,7 +1,6 @@
 //! The requests and faults that have one key each.
 
-use orrery_harness::marks::leads;
-use orrery_harness::session::RowKind;
+use orrery_explain::events::{RowKind, leads};
 use orrery_sim::plan::{Action as Intervention, Cut, Target};
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;

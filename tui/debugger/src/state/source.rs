@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
-use orrery_harness::{Case, MarkKind, Registry, Session, Subject};
+use orrery_explain::events::MarkKind;
+use orrery_explain::session::Session;
+use orrery_harness::{Registry, Subject};
+use orrery_run::spec::Case;
 use orrery_scenarios::{Override, Scenario, Setting, Token};
 use orrery_sim::SimTime;
 

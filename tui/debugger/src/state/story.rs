@@ -1,6 +1,6 @@
 //! How a run opens, and how the cursor moves from one sentence to the next.
 
-use orrery_harness::figure::Figure;
+use orrery_explain::figure::Figure;
 
 use super::model::Model;
 use crate::navigation::landmarks::Landmarks;

@@ -1,6 +1,6 @@
 //! Applies actions to the model.
 
-use orrery_harness::Mark;
+use orrery_explain::events::Mark;
 use orrery_sim::NodeId;
 
 use super::free_play::QUIET;

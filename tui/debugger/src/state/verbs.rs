@@ -1,7 +1,6 @@
 //! What can be done with a selected message, timer or node. The footer and the keys both read it here.
 
-use orrery_harness::internal::Fate;
-use orrery_harness::session::NodeView;
+use orrery_explain::events::{Fate, NodeView};
 
 use super::model::Model;
 use super::selection::{Offer, OfferedMessage};

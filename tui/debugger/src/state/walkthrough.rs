@@ -3,8 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use orrery_harness::internal::{Headline, Walkthrough, WalkthroughBuilder};
-use orrery_harness::timeline::{Timeline, TrackKind};
+use orrery_explain::story_view::{Headline, Timeline, TrackKind, Walkthrough, WalkthroughBuilder};
 use orrery_sim::SimTime;
 
 use super::model::Model;

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::write_file;
+use orrery_run::files::write_file;
 use terminal_colorsaurus::{QueryOptions, background_color};
 
 use super::environment::{state_folder, variable};

@@ -3,9 +3,9 @@
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
-use orrery_harness::session::Session;
-use orrery_harness::sweep::Follower;
+use orrery_explain::session::Session;
 use orrery_scenarios::lesson::Prepared;
+use orrery_search::sweep::Follower;
 
 use super::app::drive;
 use super::environment;

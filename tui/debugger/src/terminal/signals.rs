@@ -67,7 +67,7 @@ impl Signals {
         // The listener that removes unfinished files would end the program before the terminal is restored.
         #[cfg(unix)]
         for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
-            orrery_harness::internal::set_signal_ignored(signal, !is_released);
+            orrery_run::files::set_signal_ignored(signal, !is_released);
         }
     }
 

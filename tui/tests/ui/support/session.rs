@@ -1,11 +1,10 @@
 //! The runs in the tests. In one, five nodes elect a leader, serve two clients, are partitioned, crash and violate a
 //! rule. In another, a token is passed around a ring.
 
-use orrery_harness::session::EffectKind;
+use orrery_harness::report::{Failure, FailureKind, FailureTitle, GoalReport, Verdict};
+use orrery_harness::session::{EffectKind, Row, RowKind};
 use std::collections::BTreeMap;
 
-use orrery_harness::report::{Failure, FailureKind, FailureTitle, GoalReport, Verdict};
-use orrery_harness::session::{Row, RowKind};
 use orrery_sim::ClientId;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::Arrival;

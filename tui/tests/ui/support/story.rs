@@ -1,17 +1,16 @@
 //! Sessions written by hand, event by event.
 
-use orrery_harness::session::EffectKind;
+use orrery_explain::events::Mark;
+use orrery_explain::events::fault::Fault;
+use orrery_explain::recording::recorded_fault;
+use orrery_harness::report::{Report, Verdict};
+use orrery_harness::session::{
+    EffectKind, FlightView, Header, NodeView, OperationView, Row, RowKind, SentRow, Session,
+    SessionError, WorldView,
+};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_harness::Mark;
-use orrery_harness::fault::Fault;
-use orrery_harness::recording::recorded_fault;
-use orrery_harness::report::{Report, Verdict};
-use orrery_harness::session::{
-    FlightView, Header, NodeView, OperationView, Row, RowKind, SentRow, Session, SessionError,
-    WorldView,
-};
 use orrery_sim::plan::{Behaviour, MessageAddress};
 use orrery_sim::step::{Arrival, LinkSet};
 use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, WallTime};

@@ -15,8 +15,8 @@ mod rpc;
 
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Search, Survey};
 use orrery_harness::{Case, Testable};
+use orrery_search::hunt::{Search, Survey};
 use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};
 

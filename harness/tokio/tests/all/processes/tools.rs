@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::sync::Mutex;
 
-use orrery_harness::property::kernel;
+use orrery_run::protocol::kernel;
 use orrery_tokio::prelude::*;
 
 use crate::support::{assert_has, message};

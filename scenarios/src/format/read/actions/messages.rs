@@ -1,6 +1,5 @@
 //! Actions on messages: `hold`, `disturb`, and those that name a single message.
 
-use orrery_harness::subject::Subject;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Disturbance, LinkFault, MessageAddress, MessageFilter};
 
@@ -109,7 +108,7 @@ pub(super) fn message(
     let ends = [address.from, address.to];
     let problem = |message| tree.problem(message);
     // The services of programs are one further node.
-    let has_services = context.subject.is_some_and(Subject::runs_programs);
+    let has_services = context.subject.is_some_and(|subject| subject.runs_programs());
     let is_service =
         |id: NodeId| has_services && context.nodes.is_some_and(|nodes| id.0 == nodes + 1);
     let is_known = |id| is_service(id) || is_in_run(id, context.nodes, problems, problem);

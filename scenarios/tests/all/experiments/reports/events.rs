@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use orrery_harness::{Case, RunOptions, Runner};
+use orrery_harness::{Case, RunOptions};
+use orrery_run::runner::Runner;
 use orrery_scenarios::registry;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};

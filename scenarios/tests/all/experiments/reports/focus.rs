@@ -1,6 +1,7 @@
 //! A report of the size of a screen tells what the faults have hurt, in the textbook's words.
 
-use orrery_harness::{Case, RunOptions, Runner};
+use orrery_harness::{Case, RunOptions};
+use orrery_run::runner::Runner;
 use orrery_scenarios::registry;
 
 use super::super::overrides;

@@ -21,10 +21,9 @@ mod story;
 mod textbook;
 mod units;
 
-use orrery_harness::internal::{Page, Tone};
-use orrery_harness::progress::{Answer, Answers, Question};
-use orrery_harness::standing::Standing;
+use orrery_explain::report::{Page, Standing, Tone};
 use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_run::verdict::{Answer, Answers, Question};
 use orrery_scenarios::registry;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -35,7 +34,6 @@ use super::drawn::options;
 use super::overrides;
 use crate::support::{case, load};
 use events::Run;
-use orrery_harness::subject::Conclusion;
 use units::Unit;
 
 /// The last three declare no units.
@@ -238,8 +236,7 @@ fn check(case: &Case) -> Checked {
         experiment.check(text).map_err(whole)?;
     }
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let Conclusion { report, progress, .. } =
-        subject.conclude(case, &RunOptions::default()).unwrap();
+    let (report, progress) = super::report_and_progress(&subject, case);
     if report.verdict != Verdict::Fail {
         let answers = progress.map(|progress| progress.answers).unwrap_or_default();
         ensure!(

@@ -1,9 +1,9 @@
 //! Each base reports a result, whose numbers and names are those of the raw events. No narration prints a Rust value.
 
-use orrery_harness::RunOptions;
+use orrery_explain::events::Mark;
+use orrery_harness::{Case, RunOptions};
 use std::collections::BTreeSet;
 
-use orrery_harness::{Case, Mark};
 use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::Value;
 use proptest::test_runner::TestRunner;

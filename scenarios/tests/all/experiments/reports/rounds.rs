@@ -1,6 +1,6 @@
 //! The textbooks' algorithms tell their first round in full, and each line is true of the raw events. No name shows a raw event.
 
-use orrery_harness::internal::{Page, Tone};
+use orrery_explain::report::{Page, Tone};
 use orrery_harness::{Case, RunOptions};
 use orrery_scenarios::{Catalogue, registry};
 

@@ -5,7 +5,7 @@
 
 mod runs;
 
-use orrery_harness::text::shell_word;
+use orrery_run::text::shell_word;
 use orrery_sim::Bug;
 use serde::Serialize;
 

@@ -6,11 +6,10 @@ mod state;
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Verdict;
-use orrery_harness::counterexample::Counterexample;
-use orrery_harness::report::Failure;
-use orrery_harness::text::shell_path;
+use orrery_explain::counterexample::Counterexample;
 use orrery_process::lab::{Layout, Part};
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{Failure, Verdict};
 use serde::Serialize;
 
 use super::args::Test;

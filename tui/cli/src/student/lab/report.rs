@@ -1,9 +1,9 @@
 //! Prints the outcome of a part.
 
-use orrery_harness::Verdict;
-use orrery_harness::text::shell_path;
-use orrery_harness::words::grouped;
 use orrery_process::lab::Rule;
+use orrery_run::text::shell_path;
+use orrery_run::verdict::Verdict;
+use orrery_sim::internal::grouped;
 use orrery_sim::text::plural;
 
 use super::Outcome;

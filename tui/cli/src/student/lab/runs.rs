@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Instant;
 
-use orrery_harness::internal::try_seeds;
-use orrery_harness::properties::Checklist;
-use orrery_harness::report::Failure;
-use orrery_harness::shrink::Deadline;
-use orrery_harness::text::shell_path;
-use orrery_harness::words::grouped;
-use orrery_harness::{Case, Verdict};
 use orrery_process::lab::{Explanation, Layout, Part, Trial};
+use orrery_run::checks::Checklist;
+use orrery_run::spec::Case;
+use orrery_run::text::shell_path;
+use orrery_run::verdict::{Failure, Verdict};
 use orrery_scenarios::{Scenario, write_case};
+use orrery_search::seeds::try_seeds;
+use orrery_search::shrink::Deadline;
+use orrery_sim::internal::grouped;
 use orrery_sim::{Duration, SimTime};
 
 use super::Outcome;

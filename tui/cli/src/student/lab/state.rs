@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::internal::write_file;
-use orrery_harness::{Verdict, digest_of_bytes};
 use orrery_process::lab::{Layout, Part};
+use orrery_run::files::write_file;
+use orrery_run::support::digest_of_bytes;
+use orrery_run::verdict::Verdict;
 use orrery_sim::Digest;
 use serde::{Deserialize, Serialize};
 

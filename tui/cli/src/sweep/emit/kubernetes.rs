@@ -1,6 +1,6 @@
 //! A sweep as an Indexed Job of Kubernetes.
 
-use orrery_harness::text::{is_hidden, shown_json};
+use orrery_run::text::{is_hidden, shown_json};
 
 use super::{Job, indented};
 

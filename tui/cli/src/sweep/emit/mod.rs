@@ -7,7 +7,7 @@ mod slurm;
 
 use std::path::Path;
 
-use orrery_harness::text::{is_hidden, shell_word};
+use orrery_run::text::{is_hidden, shell_word};
 use orrery_scenarios::Token;
 
 use crate::args::{Sweep, System};

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use orrery_check::text::clip;
-use orrery_harness::marks::leads;
-use orrery_harness::session::{Row, RowKind, Session};
+use orrery_explain::events::{Row, RowKind, leads};
+use orrery_explain::session::Session;
 use orrery_sim::NodeId;
 use orrery_sim::step::Arrival;
 

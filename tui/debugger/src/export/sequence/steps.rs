@@ -3,8 +3,9 @@
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use orrery_harness::session::{EffectKind, Row, RowKind, SentRow, Session};
-use orrery_harness::words;
+use orrery_explain::events::{Row, RowKind, SentRow, words};
+use orrery_explain::session::Session;
+use orrery_run::notation::EffectKind;
 use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
 

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::internal::UnitView;
-use orrery_harness::{MarkKind, why};
+use orrery_explain::events::MarkKind;
+use orrery_explain::session::why;
+use orrery_explain::story_view::UnitView;
 use orrery_sim::units::Purpose;
 
 use super::{MAX_MESSAGES, Scope};

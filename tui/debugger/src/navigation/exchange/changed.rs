@@ -3,9 +3,9 @@
 //! Two proposers compete, and the user delays a promise for ballot 1.n2. The latest step belongs to ballot 1.n1, but the picture
 //! must stay with 1.n2, where the promise is.
 
-use orrery_harness::MarkKind;
-use orrery_harness::fault::FaultKind;
-use orrery_harness::internal::UnitView;
+use orrery_explain::events::MarkKind;
+use orrery_explain::events::fault::FaultKind;
+use orrery_explain::story_view::UnitView;
 use orrery_sim::plan::MessageAddress;
 
 use crate::state::model::Model;

@@ -6,10 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::MarkKind;
-use orrery_harness::fault::FaultKind;
-use orrery_harness::internal::{Fate, Message as LoggedMessage, MessageLog};
-use orrery_harness::session::{Row, RowKind};
+use orrery_explain::events::fault::FaultKind;
+use orrery_explain::events::{Fate, MarkKind, Message as LoggedMessage, MessageLog, Row, RowKind};
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::units::{Purpose, Topic};
 

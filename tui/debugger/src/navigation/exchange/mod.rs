@@ -17,8 +17,8 @@ mod messages;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use orrery_harness::MarkKind;
-use orrery_harness::internal::{Message as LoggedMessage, UnitView};
+use orrery_explain::events::{MarkKind, Message as LoggedMessage};
+use orrery_explain::story_view::UnitView;
 use orrery_sim::units::Purpose;
 
 use crate::state::model::Model;

@@ -4,8 +4,8 @@ mod places;
 
 use std::collections::BTreeMap;
 
-use orrery_harness::figure::{Figure, Shape};
-use orrery_harness::session::{FlightView, NodeView};
+use orrery_explain::events::{FlightView, NodeView};
+use orrery_explain::figure::{Figure, Shape};
 use orrery_sim::figure::Cell;
 use orrery_sim::plan::Behaviour;
 use orrery_sim::{NodeId, SimTime};

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use orrery_harness::internal::Fate;
+use orrery_explain::events::Fate;
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::canvas::{DOTS_ACROSS, column_of, x_of_column};

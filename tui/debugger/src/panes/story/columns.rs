@@ -6,9 +6,8 @@
 
 use std::rc::Rc;
 
-use orrery_harness::figure::{Emphasis, Figure, NodeFigure};
-use orrery_harness::marks::leads;
-use orrery_harness::session::NodeView;
+use orrery_explain::events::{NodeView, leads};
+use orrery_explain::figure::{Emphasis, Figure, NodeFigure};
 use orrery_sim::Duration;
 use orrery_sim::figure::{Cell, Tone};
 use orrery_sim::units::Purpose;
@@ -165,10 +164,12 @@ pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact], is_brief:
     let text = text_on_screen(model, facts);
     let said: Vec<String> = labels::words_of(&text).map(String::from).collect();
 
-    let mut emphasis = Emphasis::default();
-    emphasis.has_captions = true;
-    emphasis.last_columns = &[TIMER, CLOCK];
-    emphasis.nodes = figure::wanted_nodes(model);
+    let mut emphasis = Emphasis {
+        has_captions: true,
+        last_columns: &[TIMER, CLOCK],
+        nodes: figure::wanted_nodes(model),
+        ..Emphasis::default()
+    };
     emphasis.nodes.extend(labels::named_nodes(&text));
     for pair in said.windows(2) {
         if matches!(pair[0].as_str(), "entry" | "index" | "slot") {
@@ -253,7 +254,7 @@ fn clock(model: &Model, node: &NodeView, is_roomy: bool) -> Option<Cell> {
     let is_drifting = rate.unsigned_abs() >= MIN_DRIFT;
     let mut parts = vec![];
     if is_drifting {
-        parts.push(orrery_harness::words::clock_rate(rate));
+        parts.push(orrery_explain::events::words::clock_rate(rate));
     }
     if offset.unsigned_abs() >= MILLISECOND && (is_roomy || !is_drifting) {
         let sign = if offset < 0 { '-' } else { '+' };

@@ -1,7 +1,7 @@
 //! The number of nodes that have an update, by round.
 
-use orrery_harness::internal::Spread;
-use orrery_harness::words::grouped;
+use orrery_explain::story_view::Spread;
+use orrery_sim::internal::grouped;
 
 use crate::panes::words;
 use crate::render::text::Pen;

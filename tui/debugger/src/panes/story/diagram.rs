@@ -8,8 +8,7 @@
 //!           │◀─┼──┤  │   Ack under way
 //! ```
 
-use orrery_harness::internal::Fate;
-use orrery_harness::session::{Row, RowKind};
+use orrery_explain::events::{Fate, Row, RowKind};
 use orrery_sim::NodeId;
 
 use super::drawn::DrawnMessage;

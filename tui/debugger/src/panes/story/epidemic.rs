@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::internal::{Reception, Spread, Traffic, UnitView};
-use orrery_harness::standing::{Obstacle, lasting_faults};
-use orrery_harness::words::grouped;
+use orrery_explain::report::{Obstacle, lasting_faults};
+use orrery_explain::story_view::{Reception, Spread, Traffic, UnitView};
 use orrery_sim::NodeId;
+use orrery_sim::internal::grouped;
 
 use super::curve;
 use super::labels::Sign;

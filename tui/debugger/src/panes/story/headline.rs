@@ -8,10 +8,8 @@
 //! Before the first headline, the title and the description of the scenario stand here. Each line
 //! has a *label* in its first columns, as in a printed report.
 
-use orrery_harness::Verdict;
-use orrery_harness::internal::Explained;
-use orrery_harness::progress::Answer;
-use orrery_harness::standing::lasting_faults;
+use orrery_explain::report::{Explained, lasting_faults};
+use orrery_run::verdict::{Answer, Verdict};
 use orrery_scenarios::lesson::paragraphs;
 use orrery_sim::Duration;
 

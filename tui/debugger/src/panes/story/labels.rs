@@ -1,9 +1,10 @@
 //! The words and signs of the screen: for an event that no headline tells, and for the parts of a scene.
 
 use orrery_check::text::clip;
-use orrery_harness::internal::Fate;
-use orrery_harness::session::{NoteRow, Row, RowKind};
-use orrery_harness::words::{arrival, grouped, span};
+use orrery_explain::events::words::arrival;
+use orrery_explain::events::{Fate, Row, RowKind};
+use orrery_run::notation::NoteRow;
+use orrery_sim::internal::{grouped, span};
 use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 

@@ -1,8 +1,6 @@
 //! The lanes of the diagram: their columns, and the symbols of one line.
 
-use orrery_harness::internal::Fate;
-use orrery_harness::marks::FaultWord;
-use orrery_harness::session::{Row, RowKind};
+use orrery_explain::events::{Fate, FaultWord, Row, RowKind};
 use orrery_sim::NodeId;
 use orrery_sim::plan::{ActionKind, NodeChange};
 use orrery_sim::step::Arrival;

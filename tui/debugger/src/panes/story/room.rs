@@ -9,7 +9,7 @@
 //! For example, the table of `paxos/play` is 66 wide. At a width of 120 the messages get the other 50, and at 80 they are below it.
 //! The *pitch* is the number of lines that each node has.
 
-use orrery_harness::figure::Grid;
+use orrery_explain::figure::Grid;
 use ratatui::layout::Rect;
 
 use super::scene::Scene;

@@ -4,8 +4,7 @@
 //! cursor. Only a message that has reached its receiver ends on a lane, and only a message that has got through
 //! passes the row of a wall.
 
-use orrery_harness::MarkKind;
-use orrery_harness::internal::Fate;
+use orrery_explain::events::{Fate, MarkKind};
 use orrery_sim::SimTime;
 use orrery_sim::step::LinkSet;
 

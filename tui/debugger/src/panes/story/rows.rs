@@ -12,8 +12,7 @@ use std::collections::BTreeSet;
 use std::iter::successors;
 use std::ops::Range;
 
-use orrery_harness::internal::{Fate, Message as LoggedMessage, MessageLog};
-use orrery_harness::session::RowKind;
+use orrery_explain::events::{Fate, Message as LoggedMessage, MessageLog, RowKind};
 use orrery_sim::SimTime;
 use orrery_sim::plan::MessageAddress;
 

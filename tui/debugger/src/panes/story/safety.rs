@@ -1,10 +1,10 @@
 //! Says which rule is violated at the cursor, and which facts conflict.
 
-use orrery_harness::progress::Question;
-use orrery_harness::standing::Standing;
-use orrery_harness::why;
-use orrery_harness::words::seconds;
+use orrery_explain::report::Standing;
+use orrery_explain::session::why;
+use orrery_run::verdict::Question;
 use orrery_sim::NodeId;
+use orrery_sim::internal::seconds;
 
 use crate::render::text::Line;
 use crate::render::theme::Tone;

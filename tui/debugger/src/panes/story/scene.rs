@@ -5,8 +5,8 @@
 //! ballot or election that the headline is about). The picture is a diagram with a row for each of them, or slanted
 //! wires if a short exchange has room for these. Both draw a scene, and decide nothing about the run themselves.
 
-use orrery_harness::MarkKind;
-use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic, UnitView};
+use orrery_explain::events::{Fate, MarkKind, Message as LoggedMessage};
+use orrery_explain::story_view::{Traffic, UnitView};
 use orrery_sim::plan::{ActionKind, NodeChange};
 use orrery_sim::{NodeId, SimTime};
 

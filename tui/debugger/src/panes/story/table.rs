@@ -7,8 +7,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_harness::figure::circle::Circle;
-use orrery_harness::figure::{Emphasis, Figure, Grid, Layout, Shape, Span};
+use orrery_explain::figure::{Circle, Emphasis, Figure, Grid, Layout, Shape, Span};
 use orrery_sim::NodeId;
 use orrery_sim::figure::Cell;
 

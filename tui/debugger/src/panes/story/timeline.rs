@@ -6,10 +6,10 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use orrery_harness::timeline::{Bar, Timeline, Track, TrackKind};
-use orrery_harness::words::seconds;
+use orrery_explain::story_view::{Bar, Timeline, Track, TrackKind};
 use orrery_sim::SimTime;
 use orrery_sim::figure::Tone as BarTone;
+use orrery_sim::internal::seconds;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::timeline_curves;

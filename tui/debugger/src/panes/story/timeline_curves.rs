@@ -1,6 +1,6 @@
 //! The lines that the user can add above the timeline: a curve, and the share of other endings that fail.
 
-use orrery_harness::figure::chart::{columns, range};
+use orrery_explain::figure::{columns, range};
 
 use super::timeline::{Chart, NAME};
 use crate::render::text::Pen;

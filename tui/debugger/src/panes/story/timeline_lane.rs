@@ -8,8 +8,8 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 use orrery_check::text::clip;
-use orrery_harness::figure::Shape;
-use orrery_harness::timeline::{Bar, TrackKind};
+use orrery_explain::figure::Shape;
+use orrery_explain::story_view::{Bar, TrackKind};
 use orrery_sim::SimTime;
 use orrery_sim::figure::Tone as BarTone;
 use ratatui::style::{Modifier, Style};

@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use orrery_harness::internal::Fate;
+use orrery_explain::events::Fate;
 
 use super::axis::Axis;
 use super::canvas::{Canvas, Cell, column_of};
