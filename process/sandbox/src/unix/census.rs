@@ -31,11 +31,17 @@ impl Census {
     pub(super) fn take(&mut self, wanted: impl Fn(RawPid) -> bool) -> BTreeMap<RawPid, Usage> {
         let known = std::mem::take(&mut self.unrelated);
         let mut usages = BTreeMap::<RawPid, Usage>::new();
+        let own_program = fs::read_link("/proc/self/exe").ok();
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
             let Ok(pid) = entry.file_name().to_string_lossy().parse() else { continue };
             let identity = (pid, entry.ino());
             if known.contains(&identity) {
                 self.unrelated.insert(identity);
+                continue;
+            }
+            // Between `fork` and `exec`, a new process is a copy of this program, with all its memory.
+            if own_program.is_some() && fs::read_link(entry.path().join("exe")).ok() == own_program
+            {
                 continue;
             }
             let Some(Status { parent, group, usage, .. }) = Status::of(pid) else { continue };

@@ -20,6 +20,19 @@ fn memory_is_limited_for_all_descendants_together() {
 
 #[test]
 #[ignore = "needs /proc"]
+fn the_memory_of_the_program_that_starts_a_process_does_not_count() {
+    let ballast = vec![1_u8; 200 << 20];
+    let limits = Limits { memory: 60 << 20, ..Limits::default() };
+    // It keeps the meter running between the other processes.
+    let _resident = start(&shell("read line"));
+    for _ in 0..100 {
+        assert_eq!(line(&mut start(&Launch { limits, ..shell("echo up; read line") })), "up");
+    }
+    std::hint::black_box(ballast);
+}
+
+#[test]
+#[ignore = "needs /proc"]
 fn processes_are_limited() {
     let limits = Limits { processes: 4, ..Limits::default() };
     assert_exceeds(shell("cat | cat | cat | cat; echo done"), limits, "4 processes and threads");
