@@ -112,6 +112,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod harness;
 pub mod scenarios;
 pub mod sim;
 
@@ -124,8 +125,6 @@ use orrery_harness::{
 #[cfg(feature = "cli")]
 #[doc(inline)]
 pub use orrery_cli::{Cli, CommandLine};
-#[doc(inline)]
-pub use orrery_harness as harness;
 #[doc(inline)]
 pub use orrery_harness::node;
 #[cfg(feature = "real")]

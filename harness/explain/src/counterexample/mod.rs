@@ -46,6 +46,7 @@ pub struct Counterexample {
     /// What the reader must know to read the whole story.
     legend: Option<String>,
     /// Whether its heading has the numbers of nodes and events.
+    #[doc(hidden)]
     pub tells_size: bool,
     pub(crate) facts: Vec<Fact>,
     /// `None` if all times keep their digits.
@@ -197,6 +198,7 @@ impl Counterexample {
     }
 
     /// The groups of the run's nodes, which give them their names.
+    #[doc(hidden)]
     pub const fn groups(&self) -> &Groups {
         &self.groups
     }

@@ -173,6 +173,7 @@ impl Counterexample {
 
     /// The stuck state and the figure, each after an empty row; nothing if the nodes show no state.
     /// A stall has all columns, because any can be the stuck one.
+    #[doc(hidden)]
     pub fn figure(&self, width: usize) -> Vec<String> {
         let width = WIDEST_FIGURE.min(width - 2);
         let figure = self.excerpt.figure();

@@ -48,6 +48,7 @@ impl ShrunkFailure {
     ///
     /// # Errors
     /// If the case cannot be run.
+    #[doc(hidden)]
     pub fn of_smallest(subject: &Runnable, smallest: Smallest) -> Result<Self, CaseError> {
         let Smallest { case, report, added_to_limits } = smallest;
         let mut found = Counterexample::of(subject, &case, &report)?;

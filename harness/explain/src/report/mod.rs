@@ -7,8 +7,8 @@
 //! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the report fits.
 //!    `rounds` tells the first rounds of a textbook's algorithm in full.
 //!    `background`, `bugs`, `roles`, `recovery` and `log_recovery` add the lines that are about no single unit.
-//! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
-//!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
+//! 5. `decision` and `service` answer whether the protocol decided and the clients were served, and `orrery-run` whether the run was safe.
+//!    They need no log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
 //! 6. `results` adds the protocol's own sentences about its main result. `harm` lets a run go on that has ended at an inner invariant.
 //!
 //! The story view, in `story_view`, shows the same lines, each at its event.

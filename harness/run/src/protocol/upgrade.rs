@@ -33,6 +33,7 @@ impl Case {
     }
 
     /// The versions that a hunt may install. Without a swarm, it rolls back only if the plan does.
+    #[doc(hidden)]
     pub fn installable(&self) -> &'static [Version] {
         let Some(new) = &self.new_version else { return &[] };
         let mut planned = self.plan.items.iter().filter_map(|item| item.action.version());

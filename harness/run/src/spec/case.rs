@@ -80,6 +80,7 @@ impl Case {
     }
 
     /// The same without random faults that are still to be drawn, and without interventions.
+    #[doc(hidden)]
     pub fn with_plan_only(self) -> Self {
         Self {
             swarm: None,
@@ -101,6 +102,7 @@ impl Case {
     }
 
     /// If its swarm is adaptive: the settings that must stay.
+    #[doc(hidden)]
     pub fn adaptation(&self) -> Option<Stated> {
         self.swarm.as_ref()?.adaptation
     }
@@ -116,11 +118,13 @@ impl Case {
     }
 
     /// The largest number of its swarm's [aimed](Swarm::aimed) faults.
+    #[doc(hidden)]
     pub fn aimed(&self) -> u32 {
         self.swarm.as_ref().map_or(0, Swarm::aimed)
     }
 
     /// Sets that number, if there is a swarm.
+    #[doc(hidden)]
     pub fn set_aimed(&mut self, aimed: u32) {
         if let Some(swarm) = &mut self.swarm {
             swarm.counts.insert(Family::Moment, aimed);

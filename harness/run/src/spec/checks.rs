@@ -111,11 +111,13 @@ impl Checks {
     }
 
     /// Whether a run goes on after it has violated `rule`.
+    #[doc(hidden)]
     pub fn ignores(&self, rule: &str) -> bool {
         self.is_guess(rule) || self.ignored.iter().any(|ignored| ignored == rule)
     }
 
     /// Whether the rule is only a guess at what the nodes promise.
+    #[doc(hidden)]
     pub fn is_guess(&self, rule: &str) -> bool {
         self.is_model_guessed && rule == LINEARIZABILITY
     }

@@ -15,6 +15,7 @@ pub type PlanItem = Item<Json>;
 
 impl Case {
     /// Removes the moments at which the swarm aims, and returns them.
+    #[doc(hidden)]
     pub fn take_moments(&mut self) -> Vec<Predicate> {
         let plan = &mut self.plan;
         let moments = plan.items.iter().filter_map(aimed_moment).cloned().collect();
@@ -25,11 +26,13 @@ impl Case {
     }
 
     /// Whether the plan has items of its own, beside the swarm's moments.
+    #[doc(hidden)]
     pub fn has_plan(&self) -> bool {
         self.plan.items.iter().any(|item| aimed_moment(item).is_none())
     }
 
     /// The time from which clients generate operations.
+    #[doc(hidden)]
     pub fn workload_start(&self) -> SimTime {
         match self.plan.items.iter().find(|item| starts_workload(item)) {
             Some(PlanItem { trigger: Trigger::At(time), .. }) => *time,

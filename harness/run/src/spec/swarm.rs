@@ -119,6 +119,7 @@ impl Swarm {
     }
 
     /// The largest number of faults of a family that begin at a drawn time. [Aimed](Self::aimed) faults have no such time.
+    #[doc(hidden)]
     pub fn count(&self, family: Family) -> u32 {
         if family == Family::Moment {
             return 0;

@@ -128,11 +128,13 @@ impl Report {
     }
 
     /// Why the run has failed, if that is its verdict.
+    #[doc(hidden)]
     pub fn failing(&self) -> Option<&Failure> {
         self.violation.as_ref().filter(|_| self.verdict == Verdict::Fail)
     }
 
     /// The results that a report alone shows, for a run of which nothing else is known.
+    #[doc(hidden)]
     pub fn properties(&self) -> Vec<PropertyResult> {
         let failure = self.violation.as_ref();
         let facts = failure.map(|failure| failure.facts.join("; ")).unwrap_or_default();

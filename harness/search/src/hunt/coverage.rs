@@ -194,6 +194,7 @@ impl Coverage {
     }
 
     /// What the cases name, with the evidence of all episodes and runs. It has no failure that the search has found.
+    #[doc(hidden)]
     pub const fn checklist(&self) -> &Checklist {
         &self.evidence.checklist
     }

@@ -69,6 +69,7 @@ impl Oracle {
     }
 
     /// The oracle whose verdict this is.
+    #[doc(hidden)]
     pub fn of_failure(failure: &Failure) -> Option<Self> {
         Self::ALL.iter().copied().find(|oracle| oracle.rule() == Some(&failure.rule))
     }

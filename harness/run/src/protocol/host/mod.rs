@@ -182,6 +182,7 @@ pub const WITHIN_LIMITS: &str = "the rest of the search";
 
 impl Report {
     /// The limit that has kept this run from a verdict, as a sentence.
+    #[doc(hidden)]
     pub fn reached_limit(&self) -> Option<String> {
         if self.verdict != Verdict::Unknown || !self.probes.contains_key(AT_LIMIT) {
             return None;

@@ -7,6 +7,7 @@ use orrery_run::spec::Case;
 use crate::explore::{ExploreOptions, Resources, explore_steps_with};
 
 /// Whether a search with these options does not show the name or value of the `mistake` either.
+#[doc(hidden)]
 pub fn mistake_remains(
     mistake: &Mistake,
     definition: &dyn Definition,
