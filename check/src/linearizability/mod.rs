@@ -102,8 +102,8 @@ pub fn examine<M: Model>(
     budget: Budget,
     detail: Detail,
 ) -> Examined {
-    let (model, operations) =
-        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let model = Typed::new(model, history.operations());
+    let operations = numbered(history.operations());
     examine_erased(&operations, &model, budget, detail)
 }
 
@@ -124,8 +124,8 @@ pub fn decide<M: Model>(
     model: &M,
     budget: Budget,
 ) -> Option<bool> {
-    let (model, operations) =
-        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let model = Typed::new(model, history.operations());
+    let operations = numbered(history.operations());
     decide_parts(&model, &parts::by_key(&operations, &model), Consistency::Linearizable, budget)
 }
 
@@ -195,7 +195,8 @@ fn check_erased_on<'m>(
     let model = erase();
     let parts = parts::by_key(operations, &*model);
     let judged: Vec<Mutex<Option<Judged>>> = parts.iter().map(|_| Mutex::new(None)).collect();
-    let (next, first_violated) = (AtomicUsize::new(0), AtomicUsize::new(usize::MAX));
+    let next = AtomicUsize::new(0);
+    let first_violated = AtomicUsize::new(usize::MAX);
     let work = |model: &dyn Erased| {
         loop {
             let index = next.fetch_add(1, Ordering::Relaxed);
@@ -246,7 +247,9 @@ fn report(
     (consistency, budget): (Consistency, Budget),
     detail: Detail,
 ) -> Examined {
-    let (mut steps, mut orders, mut undecided) = (0, Vec::new(), Vec::new());
+    let mut steps = 0;
+    let mut orders = Vec::new();
+    let mut undecided = Vec::new();
     let report = |finding, steps| Report::new(finding, operations.len(), parts.len(), steps);
     let mut open: Vec<&Part<'_>> = Vec::new();
     for (index, (part, judged)) in parts.iter().zip(judged).enumerate() {

@@ -90,8 +90,8 @@ fn settle_reduced(
     explains: &dyn Fn(&[usize]) -> bool,
     without_unseen: &dyn Fn() -> (Option<Found>, u64),
 ) -> (Found, u64) {
-    let (model, operations) =
-        (Typed::new(reduced, &reduced.operations), numbered(&reduced.operations));
+    let model = Typed::new(reduced, &reduced.operations);
+    let operations = numbered(&reduced.operations);
     let operations: Vec<_> = operations.iter().collect();
     let steps = operations.len() as u64;
     match reduced.by_zones(&operations) {

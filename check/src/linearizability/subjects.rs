@@ -224,8 +224,8 @@ fn reported<M: Model>(
     options: &Options,
     detail: Detail,
 ) -> Examined {
-    let (erased, operations) =
-        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let erased = Typed::new(model, history.operations());
+    let operations = numbered(history.operations());
     let mut examined = match consistency {
         Consistency::Linearizable => classified(&operations, &erased, options.budget, detail),
         Consistency::Sequential => {

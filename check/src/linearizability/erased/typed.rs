@@ -39,7 +39,8 @@ impl<'a, M: Model> Typed<'a, M> {
         model: &'a M,
         recorded: Vec<Asked<'a, M::Input, M::Output>>,
     ) -> Self {
-        let (states, partial) = (RefCell::new(Pool::new()), RefCell::new(Pool::new()));
+        let states = RefCell::new(Pool::new());
+        let partial = RefCell::new(Pool::new());
         Self { model, recorded, states, partial, dropped: mpsc::channel() }
     }
 
@@ -168,8 +169,10 @@ impl<M: Model> Erased for Typed<'_, M> {
         in_parts: bool,
         doubt: Doubt,
     ) -> Vec<usize> {
-        let (model, partial) = (self.model, self.partial.borrow());
-        let (input, output) = (self.input(reader.input), self.output(&partial, reader.output()));
+        let model = self.model;
+        let partial = self.partial.borrow();
+        let input = self.input(reader.input);
+        let output = self.output(&partial, reader.output());
         let initial = LazyCell::new(|| model.initial());
         let needs_writer =
             LazyCell::new(|| output.is_some() && !model.answers(&initial, input, output));
@@ -180,8 +183,8 @@ impl<M: Model> Erased for Typed<'_, M> {
         };
         let mut observed = Vec::new();
         for (index, writer) in writers.iter().enumerate() {
-            let (writer, written) =
-                (self.input(writer.input), self.output(&partial, writer.output()));
+            let written = self.output(&partial, writer.output());
+            let writer = self.input(writer.input);
             // A pure operation has no effect to observe.
             if model.is_pure(writer, written) {
                 continue;
@@ -286,10 +289,12 @@ struct TypedTable<'m, 'a, M: Model> {
 
 impl<'m, M: Model> StateTable<'m> for TypedTable<'m, '_, M> {
     fn step(&mut self, state: u32, input: Input, output: Option<&Output>) -> Option<Stepped> {
-        let (model, before) = (self.typed.model, self.states.get(state));
+        let model = self.typed.model;
+        let before = self.states.get(state);
         let step = |input: &_, output: Option<&_>| model.step(before, input, output);
         let after = self.typed.with_values(input, output, step)?;
-        let (weight, known) = (model.weight(&after), self.states.len());
+        let weight = model.weight(&after);
+        let known = self.states.len();
         let state = self.states.number(after);
         let is_new = self.states.len() > known;
         let held = if is_new { footprint(self.states.get(state), weight) } else { 0 };
@@ -297,7 +302,8 @@ impl<'m, M: Model> StateTable<'m> for TypedTable<'m, '_, M> {
     }
 
     fn answers(&self, state: u32, input: Input, output: Option<&Output>) -> bool {
-        let (model, state) = (self.typed.model, self.states.get(state));
+        let model = self.typed.model;
+        let state = self.states.get(state);
         self.typed.with_values(input, output, |input, output| model.answers(state, input, output))
     }
 

@@ -48,7 +48,8 @@ fn merge(orders: &[Vec<OperationId>]) -> Option<Vec<OperationId>> {
     let place = |id: &OperationId| ids.binary_search(id).expect("every id is listed");
     let mut graph = vec![Neighbours::default(); ids.len()];
     for pair in orders.iter().flat_map(|order| order.windows(2)) {
-        let (first, second) = (place(&pair[0]), place(&pair[1]));
+        let first = place(&pair[0]);
+        let second = place(&pair[1]);
         graph[first].successors.push(second);
         graph[second].unplaced_predecessors += 1;
     }

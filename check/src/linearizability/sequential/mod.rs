@@ -43,13 +43,14 @@ pub fn check<M: Model>(
     model: &M,
     budget: Budget,
 ) -> Report {
-    let (model, operations) =
-        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let model = Typed::new(model, history.operations());
+    let operations = numbered(history.operations());
     check_erased(&operations, &model, budget)
 }
 
 pub(super) fn check_erased(operations: &[Operation], model: &dyn Erased, budget: Budget) -> Report {
-    let (parts, rule) = (parts::whole(operations), (Consistency::Sequential, budget));
+    let parts = parts::whole(operations);
+    let rule = (Consistency::Sequential, budget);
     let searched = whole::with_model(operations, model, |whole| {
         check_parts(operations, whole, &parts, rule, Detail::Explanation).report
     })
@@ -74,8 +75,8 @@ pub fn decide<M: Model>(
     if history.is_empty() {
         return None;
     }
-    let (model, operations) =
-        (Typed::new(model, history.operations()), numbered(history.operations()));
+    let model = Typed::new(model, history.operations());
+    let operations = numbered(history.operations());
     decide_by_search(&operations, &model, budget)
         .or_else(|| linearized::order(&operations, &model, budget).map(|_| true))
 }
@@ -107,7 +108,8 @@ pub fn recheck<M: Model>(
     };
     let is_by_key = history.operations().iter().all(|o| model.key(&o.input).is_some());
     let mut states: BTreeMap<Option<Cow<'_, str>>, M::State> = BTreeMap::new();
-    let (mut seen, mut latest_of) = (BTreeSet::new(), BTreeMap::new());
+    let mut seen = BTreeSet::new();
+    let mut latest_of = BTreeMap::new();
     for &id in keys.iter().flat_map(|order| &order.order) {
         let operation = history.operation(id).ok_or(format!("{id} does not exist"))?;
         if operation.is_failed() || !seen.insert(id) {

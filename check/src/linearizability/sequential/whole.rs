@@ -111,7 +111,8 @@ impl<'a> Model for Whole<'a> {
         let stepped =
             self.states.borrow_mut().step(before, request.operation.input, output(response))?;
         self.stored.set(stepped.held as usize);
-        let (after, mut states) = (stepped.state, states.clone());
+        let after = stepped.state;
+        let mut states = states.clone();
         match place {
             Ok(at) if after == INITIAL => _ = states.remove(at),
             Ok(at) => states[at].1 = after,
@@ -151,7 +152,8 @@ impl<'a> Model for Whole<'a> {
         if reader.key != writer.key {
             return Some(false);
         }
-        let (reader, writer) = (reader.operation.input, writer.operation.input);
+        let reader = reader.operation.input;
+        let writer = writer.operation.input;
         self.model.may_see(reader, output(response), writer, output(written), in_parts)
     }
 

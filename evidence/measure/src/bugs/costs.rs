@@ -86,7 +86,9 @@ pub(super) fn completed(
 
 /// The time of one core for this many events of a scenario, in milliseconds.
 fn millis(run: &Run, events: u64) -> Result<u64> {
-    let (start, mut made, mut seed) = (spent_ns(), 0_u64, run.case.seed);
+    let start = spent_ns();
+    let mut made = 0_u64;
+    let mut seed = run.case.seed;
     let spent = loop {
         made += run.report(seed)?.events;
         seed = seed.wrapping_add(1);
@@ -126,7 +128,8 @@ fn smallest(run: &Run, searches: &mut Searches) -> Result<Smallest> {
         return Ok(known.clone());
     }
     let shrunk = run.shrunk()?;
-    let (before, after) = (shrunk.before, shrunk.after);
+    let before = shrunk.before;
+    let after = shrunk.after;
     let smallest = Smallest {
         token,
         digest,

@@ -18,7 +18,9 @@ pub(crate) fn sizes(registry: &Registry, only: &[String]) -> Result<ExitCode> {
     let bugs = chosen(registry, only)?;
     println!("| bug | found by | items | operations | nodes | events | runs |");
     println!("|---|---|---|---|---|---|---|");
-    let (mut totals, mut runs, mut exit) = (Vec::new(), Vec::new(), ExitCode::SUCCESS);
+    let mut totals = Vec::new();
+    let mut runs = Vec::new();
+    let mut exit = ExitCode::SUCCESS;
     for (_, bug) in bugs {
         match shrunk(registry, &bug) {
             Ok(shrunk) => {
@@ -48,7 +50,8 @@ fn shrunk(registry: &Registry, bug: &Bug) -> Result<Shrunk> {
 }
 
 fn row(bug: &Bug, shrunk: &Shrunk) -> String {
-    let (before, after) = (shrunk.before, shrunk.after);
+    let before = shrunk.before;
+    let after = shrunk.after;
     let spent = if shrunk.is_spent { " (all)" } else { "" };
     let open = if shrunk.is_explicit { "" } else { " (not all explicit)" };
     format!(

@@ -210,7 +210,8 @@ fn measure(
             Some(row) => row,
             None => random(&run, scenario, bug, options, searches)?,
         };
-        let (seeds, events) = (row.seeds(options.limit), row.events(options.limit));
+        let seeds = row.seeds(options.limit);
+        let events = row.events(options.limit);
         let by = row.caught_by(options.limit);
         println!("{:<4} {scenario}: {seeds} seeds, {events} events, by {by}", bug.id);
         rows.push(row);
@@ -403,7 +404,8 @@ fn described(
     }
     let described = rows.iter().map(|row| {
         let kind = if row.is_scripted { "script" } else { "random" };
-        let (caught_by, seeds) = (row.caught_by(limit), row.seeds(limit));
+        let caught_by = row.caught_by(limit);
+        let seeds = row.seeds(limit);
         let token = row.token.as_ref().map_or(String::new(), |token| format!("`{token}`"));
         format!(
             "{start}| `{}` | {kind} | {caught_by} | {seeds} | {} | | | {token} |\n",

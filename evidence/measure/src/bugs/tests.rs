@@ -64,7 +64,8 @@ fn read(path: &PathBuf) -> String {
 
 #[test]
 fn the_table_has_every_bug_with_its_medians() {
-    let (registry, files) = (registry(&["ping", "queue"]), Files::new("whole"));
+    let registry = registry(&["ping", "queue"]);
+    let files = Files::new("whole");
     assert_eq!(files.make(&registry, |_| {}).expect("a table"), ExitCode::SUCCESS);
     let rows = files.rows();
     let ids: Vec<&str> = rows.iter().map(|row| row[1].as_str()).collect();
@@ -80,9 +81,11 @@ fn the_table_has_every_bug_with_its_medians() {
 
 #[test]
 fn an_interrupted_table_goes_on_where_it_was() {
-    let (registry, files) = (registry(&["ping", "queue"]), Files::new("interrupted"));
+    let registry = registry(&["ping", "queue"]);
+    let files = Files::new("interrupted");
     files.make(&registry, |_| {}).expect("a table");
-    let (table, searches) = (read(&files.table), read(&files.searches));
+    let table = read(&files.table);
+    let searches = read(&files.searches);
     // As if the power had failed in the middle of the last line but two.
     let lines: Vec<&str> = searches.lines().collect();
     let cut = [&lines[..9].join("\n"), "\n", &lines[9][..30]].concat();
@@ -94,9 +97,11 @@ fn an_interrupted_table_goes_on_where_it_was() {
 
 #[test]
 fn a_search_whose_run_is_another_by_now_is_made_again() {
-    let (registry, files) = (registry(&["ping"]), Files::new("changed"));
+    let registry = registry(&["ping"]);
+    let files = Files::new("changed");
     files.make(&registry, |_| {}).expect("a table");
-    let (table, searches) = (read(&files.table), read(&files.searches));
+    let table = read(&files.table);
+    let searches = read(&files.searches);
     let place = searches.find("\"digest\":\"").expect("searches have digests") + 10;
     let wrong = [&searches[..place], "0000", &searches[place + 4..]].concat();
     std::fs::write(&files.searches, &wrong).expect("the file is ours");
@@ -108,9 +113,11 @@ fn a_search_whose_run_is_another_by_now_is_made_again() {
 
 #[test]
 fn one_bug_can_be_measured_alone() {
-    let (registry, files) = (registry(&["ping", "queue"]), Files::new("only"));
+    let registry = registry(&["ping", "queue"]);
+    let files = Files::new("only");
     files.make(&registry, |_| {}).expect("a table");
-    let (before, tokens) = (files.rows(), read(&files.tokens));
+    let before = files.rows();
+    let tokens = read(&files.tokens);
     let redo = |options: &mut Options| {
         options.only = vec![String::from("J2")];
         options.fresh = true;
@@ -132,7 +139,8 @@ fn one_bug_can_be_measured_alone() {
 
 #[test]
 fn a_search_that_gives_up_is_printed_as_such_and_missed() {
-    let (registry, files) = (registry(&["raft"]), Files::new("censored"));
+    let registry = registry(&["raft"]);
+    let files = Files::new("censored");
     let meant = |options: &mut Options| {
         options.only = vec![String::from("R2")];
         (options.bases, options.limit) = (2, 3);
@@ -149,7 +157,8 @@ fn a_search_that_gives_up_is_printed_as_such_and_missed() {
 
 #[test]
 fn the_table_and_the_tokens_replace_no_other_file() {
-    let (registry, files) = (registry(&["ping"]), Files::new("other"));
+    let registry = registry(&["ping"]);
+    let files = Files::new("other");
     for path in [&files.table, &files.tokens] {
         std::fs::write(path, "my notes").expect("the folder is ours");
         files.make(&registry, |_| {}).expect_err("the file has another kind");

@@ -65,7 +65,8 @@ fn ratio(one: u64, other: u64) -> String {
 }
 
 fn table(options: &Options) {
-    let (messages, seed) = (options.messages, options.seed);
+    let messages = options.messages;
+    let seed = options.seed;
     if !options.json {
         let count = grouped(messages);
         println!("CPU time per delivered message, fastest of {TURNS} runs of {count}");
@@ -99,7 +100,8 @@ fn table(options: &Options) {
 }
 
 fn compare_idle(options: &Options) {
-    let (messages, seed) = (options.messages, options.seed);
+    let messages = options.messages;
+    let seed = options.seed;
     let [few, many] = IDLE;
     let picos = in_turns(messages, [&|| idle(many, seed), &|| idle(few, seed)])
         .map(|reading| reading.picos_per_event());

@@ -47,6 +47,6 @@ pub(crate) enum Measured {
 
 /// A number of things, at least one, that may be written as `1_000_000`.
 fn count(text: &str) -> Result<u64, String> {
-    let number = text.replace('_', "").parse().ok().filter(|number| 0 < *number);
+    let number = text.replace('_', "").parse().ok().filter(|number| *number > 0);
     number.ok_or_else(|| String::from("write a number from 1, as in 1_000_000"))
 }
