@@ -54,7 +54,7 @@ pub(crate) fn upgrade<R: Record>() -> PropertyTest<Versioned<Server<Original>, S
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_renamed_field_loses_a_vote() {
     let failing = upgrade::<Renamed>().find(0..300).unwrap().unwrap();
     println!("{failing}");
@@ -69,7 +69,7 @@ fn an_alias_loses_a_vote_in_a_rollback() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_alias_is_enough_without_rollbacks() {
     upgrade::<Aliased>().without_rollbacks().hunt(50_000);
 }

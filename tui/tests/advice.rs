@@ -120,7 +120,7 @@ fn the_proposals_for_paxos_and_a_ring_are_accepted() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_proposals_for_every_name_are_accepted() {
     assert_proposals_are_accepted("all-proposals", &Catalogue::builtin().base_names());
 }

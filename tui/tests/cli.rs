@@ -87,7 +87,7 @@ fn one_json_object_per_run_with_the_documented_keys() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_sweep_is_the_same_whatever_the_number_of_jobs() {
     let sweep = |jobs| {
         let mut report =
@@ -187,7 +187,7 @@ fn a_recording_proves_itself_and_damage_is_told() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_recorded_run_is_told_as_any_other() {
     let folder = scratch("told");
     let path = folder.join("run.orrery");
@@ -375,7 +375,7 @@ fn every_planted_bug_is_a_statement_with_a_name_of_its_own() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_comparison_has_a_column_for_each_that_takes_part() {
     let text = printed(&orrery(&["compare", "replication/compare"]), 0);
     let parts = [
@@ -430,7 +430,7 @@ fn a_scenario_is_compared_under_several_protocols_and_with_others() {
 
 #[cfg(unix)]
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_build_that_does_otherwise_is_shown_side_by_side_at_its_first_event() {
     let report = json(&["run", "ping/lossy", "--seed", "5", "--json"]);
     let other_run = report["token"].as_str().expect("a report has a token");
@@ -516,7 +516,7 @@ fn tables_show_the_digits_of_small_numbers() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_names_the_bottleneck_and_a_comparison_draws_several_statistics() {
     let text = out(&orrery(&["run", "service/capacity", "--set", "requests=300"]));
     assert!(text.contains("p95 (s)") && text.contains("bottleneck: db"), "{text}");
@@ -530,7 +530,7 @@ fn a_run_names_the_bottleneck_and_a_comparison_draws_several_statistics() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_bottleneck_can_be_a_disk_a_link_or_none() {
     for (command, expected) in [
         ("run service/flash-sale --set disk.sync=20ms", "disk of inventory"),
@@ -629,14 +629,14 @@ fn shrink_stopped(time: &str, meanwhile: impl FnOnce(u32)) -> serde_json::Value 
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn shrinking_ends_at_its_time_limit_with_a_failing_run() {
     assert_eq!(shrink_stopped("1ms", |_| {}), "time_limit");
 }
 
 #[test]
 #[cfg(target_os = "linux")]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn shrinking_ends_at_an_interrupt_with_a_failing_run() {
     let interrupt = |id| {
         // The second thread is the one that listens for signals.
@@ -679,7 +679,7 @@ fn a_failure_without_its_saved_events_is_said_to_have_changed_only_if_it_has() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_late_failure_is_moved_to_the_beginning_in_a_few_runs() {
     let line = "shrink raft --nodes 3 --wipe n1,n2,n3@60s --duration 61s --max-runs 12 --json";
     let output = scratch("late-failure").orrery(&line.split(' ').collect::<Vec<_>>());

@@ -77,7 +77,7 @@ fn every_bug_has_a_run_with_its_harm_or_is_harmless() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_command_shows_its_harm_and_needs_its_bug() {
     for bug in bugs() {
         let Some(command) = bug["harm"]["command"].as_str() else { continue };

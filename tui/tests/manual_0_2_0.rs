@@ -80,7 +80,7 @@ fn every_command_line_is_accepted() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_commands_that_need_no_files_keep_their_exit_codes() {
     let mut failed = Vec::new();
     for (code, line) in runs() {

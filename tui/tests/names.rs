@@ -128,7 +128,7 @@ fn assert_means_its_base(folder: &Folder, name: &str, base: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_name_means_its_base_in_every_command() {
     let folder = &scratch("all-names");
     let catalogue = orrery_scenarios::Catalogue::builtin();

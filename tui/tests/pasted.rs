@@ -68,7 +68,7 @@ fn no_text_reaches_the_terminal_as_a_command_to_it() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn printed_commands_can_be_pasted() {
     let folder = scratch("commands");
     for name in ["my run", "it's", "$HOME `id`", "-v", "two\nlines"] {

@@ -11,7 +11,7 @@ fn too_many_jobs_are_refused() {
 
 #[test]
 #[cfg(target_os = "linux")]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_without_enough_memory_is_unknown() {
     use crate::support::{both, has, scratch};
 

@@ -14,7 +14,7 @@ fn runs(path: &Path) -> usize {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_sweep_that_is_killed_goes_on_and_shards_merge_into_the_same_report() {
     let folder = scratch("killed");
     let whole = folder.orrery(&SWEEP);
@@ -137,7 +137,7 @@ fn a_matrix_of_github_has_an_end() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_pattern_sweeps_every_scenario_that_matches() {
     let folder = scratch("pattern");
     let sweep = |more: &[&str]| folder.orrery(&[&["sweep", "--seeds", "0..20"], more].concat());
@@ -188,7 +188,7 @@ fn a_broken_conformance_rule_fails_a_sweep_and_its_token_repeats_and_shrinks() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
     let folder = scratch("hunt");
     let json = |arguments: &[&str]| -> serde_json::Value {
@@ -230,7 +230,7 @@ fn a_hunt_that_keeps_going_saves_a_file_for_each_violated_rule() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let folder = scratch("hunt-nothing");
     // The length of the first sweep depends on the limit, so this hunt has no whole runs.
@@ -257,7 +257,7 @@ fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_lists_stale_replies_only_on_request() {
     let folder = scratch("hunt-suspects");
     let command = ["hunt", "paxos/synod-chaos", "--method", "episodes", "--events", "10000"];

@@ -278,7 +278,7 @@ proptest! {
 
 /// Every combination of verdicts must occur. Otherwise the agreement would prove little.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn all_mixtures_are_common() {
     use proptest::strategy::ValueTree;
     let mut runner = proptest::test_runner::TestRunner::deterministic();

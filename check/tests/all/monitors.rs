@@ -157,7 +157,7 @@ mod containers {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn queues() {
         let model = Model::new(Order::Fifo);
         let ask =
@@ -219,7 +219,7 @@ mod containers {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn queues_entry_by_entry() {
         as_searched(Order::Fifo);
         however_long(Order::Fifo);
@@ -232,7 +232,7 @@ mod containers {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn stacks() {
         let model = Model::new(Order::Lifo);
         let ask =
@@ -271,7 +271,7 @@ mod registers {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn with_compare_and_set() {
         let model = Model { initial: Some(0) };
         let ask = |random: &mut Random, number, state: &Option<u64>| ask(random, number, *state);
@@ -323,7 +323,7 @@ mod sets {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn that_grow() {
         without_search(&Model::new(), &ask);
         // With fewer operations, explanations show whole results, which are found by search.
@@ -386,7 +386,7 @@ mod counters {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn of_one_amount() {
         for amount in [1, 3, -3] {
             let model = Model { initial: 5 };

@@ -124,7 +124,7 @@ fn a_few_values_written_again_and_again_are_explained_by_the_last_ones() {
 
 /// A new state for each operation would take a gigabyte.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn objects_may_be_large() {
     use container::{Input, Order, Output};
     let count = 10_000u64;

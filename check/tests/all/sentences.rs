@@ -130,7 +130,7 @@ fn the_values_of_a_store_are_text() {
 
 /// Each of these operations may have taken effect before any of the others, or never.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_nobody_saw_need_not_have_happened() {
     let many = |line: &str| (0..16).map(|n| line.replace('#', &n.to_string())).collect::<Vec<_>>();
     for (model, unseen, right, wrong) in [
@@ -163,7 +163,7 @@ fn explained_long(model: &str, lines: &[String]) -> (String, Vec<String>) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn detours_to_a_state_are_left_out() {
     let swap: fn(usize) -> String = |at| ["cas [0,4]", "cas [4,0]"][at % 2].into();
     let lock: fn(usize) -> String = |at| ["acquire null", "release null"][at % 2].into();

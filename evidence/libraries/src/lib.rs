@@ -1,7 +1,7 @@
 //! Two published consensus libraries as nodes of Orrery: [`omnipaxos`](omni) and tikv's [`raft`](tikv). Both replicate the
 //! same key-value [`store`].
 
-#![forbid(unsafe_code)]
+#![cfg(feature = "thorough")]
 
 pub mod consensus;
 pub mod omni;

@@ -28,7 +28,7 @@ fn one_holder() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_lock_passes_a_whole_check() {
     claims(true).check();
 }
@@ -127,7 +127,7 @@ fn a_node_that_forgot_its_vote_gives_it_twice() {
 
 /// A paused process resumes and still trusts its lease (Kleppmann 2016, "How to do distributed locking").
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_lease_survives_a_pause() {
     let paused = claims(true).faults(faults::none().and(Pause).down_at_most(1));
     let failing = paused.find(0..1_000).unwrap().expect("two nodes hold the lock");

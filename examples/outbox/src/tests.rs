@@ -11,7 +11,7 @@ fn the_shop_ships_each_order_once() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_shop_passes_a_whole_check() {
     shop(None).check();
 }

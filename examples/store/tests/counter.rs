@@ -48,7 +48,7 @@ fn claims(syncs: bool) -> PropertyTest<Counter> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn with_sync() {
     claims(true).check();
 }
@@ -102,7 +102,7 @@ mod in_background {
     }
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn it_keeps_its_count_too() {
         orrery::sweep::<Counter>(true)
             .nodes(1)
@@ -132,5 +132,5 @@ fn the_page_shows_this_code_and_its_failing_run() {
 
 /// The source without the marks of slow tests. A reader's crate is optimised, and needs none.
 fn as_on_the_page(source: &str) -> String {
-    source.split_inclusive('\n').filter(|line| !line.contains(r#"ignore = "slow""#)).collect()
+    source.split_inclusive('\n').filter(|line| !line.contains("needs an optimised build")).collect()
 }

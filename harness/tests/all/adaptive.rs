@@ -208,7 +208,7 @@ fn the_loss_of_held_messages_counts_as_no_partition() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_requires_what_must_sometimes_be_true() {
     let test = |name, wait| {
         sweep::<Backoff>(()).sometimes(name, move |w| w.up().any(|node| node.wait == wait))

@@ -33,7 +33,7 @@ fn passes(test: PropertyTest<Peer>, seeds: u64) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_kind_of_fault_takes_more_nodes_away_than_the_test_allows() {
     let limited = |faults: faults::Faults, most: u32| {
         let test = peers(Flaw::None).nodes(2 * most + 1).faults(faults.down_at_most(most));
@@ -49,7 +49,7 @@ fn no_kind_of_fault_takes_more_nodes_away_than_the_test_allows() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_scenario_counts_nodes_that_stop_after_a_failed_sync() {
     let counts = [Family::Crash, Family::DiskError, Family::DiskFull].map(|family| (family, 6));
     let swarm = Swarm { counts: counts.into(), ..swarm() };
@@ -67,7 +67,7 @@ fn a_scenario_counts_nodes_that_stop_after_a_failed_sync() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_smaller_run_has_no_more_nodes_away_than_the_test_allows() {
     // The second clause never breaks the claim in a drawn run, and needs fewer faults than the first.
     let test = || {
@@ -102,14 +102,14 @@ fn blames_the_flaw(test: impl Fn(Flaw) -> PropertyTest<Peer>, is_planted: bool) 
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_fault_of_a_smaller_run_outlives_the_heal() {
     blames_the_flaw(|flaw| reunited(flaw, 3), false);
     blames_the_flaw(|flaw| reunited(flaw, 3), true);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_fault_of_a_smaller_run_outlives_the_heal_of_a_core() {
     blames_the_flaw(|flaw| reunited(flaw, 2).heals_only_a_core(), false);
 }
@@ -137,7 +137,7 @@ fn nodes_stay_if_a_claim_needs_their_number() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_smaller_run_with_more_events_does_not_call_them_a_part() {
     let mut failing = reunited(Flaw::FallsSilent, 3).find(0..24).unwrap().unwrap();
     // Nodes that are up for longer can send more.
@@ -148,7 +148,7 @@ fn a_smaller_run_with_more_events_does_not_call_them_a_part() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_claim_can_list_the_core() {
     let healed = |size: usize| {
         peers(Flaw::None).heals_only_a_core().after_heal("the core is up", secs(1), move |w| {
@@ -163,7 +163,7 @@ fn a_claim_can_list_the_core() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn long_outages_outlast_a_timeout() {
     let test = || {
         let test = peers(Flaw::None).faults(faults::none().and(Partition));

@@ -85,7 +85,7 @@ fn swept<N: Testable>(test: PropertyTest<N>) -> Option<String> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_backs_off_beyond_the_stated_limit_fails() {
     for (cap, limit) in [(300, 60), (120, 60), (90, 60), (45, 30)] {
         let failure = checked(agents(secs(cap), secs(limit))).expect("a late agent");

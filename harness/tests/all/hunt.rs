@@ -30,7 +30,7 @@ fn steady() -> Case {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_late_retry_is_found_in_a_scenario_without_faults() {
     let found = search(&case(7), |search| search.events(2_000_000)).1;
     assert!(found.expect("a write takes effect twice").failure().unwrap().is_of_history());
@@ -53,7 +53,7 @@ fn each_method_alone_finds_a_run_in_which_no_timer_fires_early() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_method_alone_keeps_to_its_events() {
     let right = steady();
     for method in Method::ALL {
@@ -70,7 +70,7 @@ fn what_it_finds_is_a_run_like_any_other() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_spends_no_more_than_it_may() {
     let right = steady();
     let hunt = hunted(&right);
@@ -79,7 +79,7 @@ fn a_hunt_spends_no_more_than_it_may() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_budget_of_events_gives_the_same_result_on_any_number_of_threads_and_after_a_break() {
     let right = steady();
     let whole = search(&right, |search| search.events(100_000).jobs(1)).0;
@@ -90,7 +90,7 @@ fn a_budget_of_events_gives_the_same_result_on_any_number_of_threads_and_after_a
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn shards_share_the_events_and_search_differently() {
     let shard = |number| {
         search(&steady(), |all| all.events(20_000).shard(Shard::new(number, 2).unwrap())).0

@@ -74,7 +74,7 @@ fn hangs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_handler_that_never_returns_is_named_and_fails_its_test() {
     let (has_passed, at_once, at_the_end) = under_cargo_test("hangs", "3");
     // The node hangs without any fault, and so already in the run of seed 0 that measures its timers.
@@ -88,7 +88,7 @@ fn a_handler_that_never_returns_is_named_and_fails_its_test() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_restart_a_claim_or_a_smaller_run_that_hangs_is_named() {
     let error = |test: PropertyTest<Peer>| {
         test.hangs_after(secs(1)).find(0..100).expect_err("a call hangs").to_string()
@@ -105,7 +105,7 @@ fn a_restart_a_claim_or_a_smaller_run_that_hangs_is_named() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_limit_is_for_one_call_and_can_be_lifted() {
     let slow = || peers(Flaw::Dawdles).faults(faults::none());
     let seeds = 10 * std::thread::available_parallelism().unwrap().get() as u64;

@@ -167,7 +167,7 @@ fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Opti
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_correct_node_does_not_fail() {
     let (coverage, suspects, finding) = hunt(one_leader(Flaw::None));
     assert!(finding.is_none(), "{finding:#?}");
@@ -179,7 +179,7 @@ fn a_correct_node_does_not_fail() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_oracle_gives_a_verdict_only_on_request() {
     for (flaw, rule, kind) in [
         (Flaw::CheckpointOmitsVote, "Checkpoint Keeps State", "checkpoint/vote"),
@@ -196,7 +196,7 @@ fn an_oracle_gives_a_verdict_only_on_request() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_suspect_without_harm_is_listed_with_a_short_run() {
     let without_crashes = || faults::all().except(Crash);
     for (flaw, faults, kind, fact) in [
@@ -232,7 +232,7 @@ fn fails_by(test: PropertyTest<Server>, is_it: fn(&Action<serde_json::Value>) ->
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_adversary_delays_requests_only_where_nodes_pause() {
     let test =
         || election(Flaw::None).always("in order", |w| w.up().all(|it| !it.has_late_request));

@@ -54,7 +54,7 @@ fn problem<T>(result: Result<T, ProgressError>) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_sweep_goes_on_wherever_it_was_cut_off() {
     let (case, path) = (stale(), folder("cut").join("a.sweep"));
     let whole = sweep(&registered::<Registered>(), &case, &token, 3..60, &OPTIONS).unwrap();
@@ -164,7 +164,7 @@ fn shards(case: &Case, folder: &Path, seeds: Range<u64>, count: u64) -> Vec<Path
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn any_number_of_shards_in_any_order_merges_into_the_same_bytes() {
     let (case, folder) = (stale(), folder("merge"));
     let one = folder.join("one.sweep");

@@ -85,7 +85,7 @@ fn offices(leaks: bool) -> PropertyTest<Office> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn clients_give_back_what_they_got_and_nodes_have_their_own_configuration() {
     let tidy = offices(false)
         .completed(|operation, answers| match (operation, answers.answered().last()) {
@@ -153,7 +153,7 @@ impl Monitor<Office> for Audit {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn some_run_must_check_each_claim() {
     offices(false).monitor(Audit(3)).run(0..30);
     let never = || offices(false).monitor(Audit(u64::MAX)).run(0..30);

@@ -49,7 +49,7 @@ fn the_counterexample_names_the_rare_path() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_pass_names_the_sites() {
     let reach = searches::reach(&test("none").hunt(200_000));
     assert!(reach.contains("rare paths taken: `cold-cache`, `early-flush`"), "{reach}");

@@ -77,7 +77,7 @@ fn so_does_that_of_a_panic_and_of_a_history_that_is_not_linearizable() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_long_recording_holds_the_whole_world_now_and_then() {
     let lines = registered::<Registered>().record(&long(), &source()).unwrap();
     let parts: Vec<Part> = lines.map(|line| line.part).collect();
@@ -107,7 +107,7 @@ fn what_is_cut_short_in_its_first_block_is_told() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_is_cut_short_later_is_shown_up_to_its_last_whole_block() {
     let (source, path) = (scratch("cut-later-whole"), scratch("cut-later"));
     record(&long(), &source);
@@ -139,7 +139,7 @@ fn what_is_cut_short_later_is_shown_up_to_its_last_whole_block() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_writer_that_is_killed_leaves_its_whole_blocks() {
     let (path, left) = (scratch("killed"), scratch("killed-left"));
     let part = scratch(&format!("killed.{}.tmp", std::process::id()));
@@ -184,7 +184,7 @@ fn whatever_is_changed_is_told_as_damage() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn damage_is_told_with_its_place() {
     let path = scratch("place");
     record(&long(), &path);

@@ -134,7 +134,7 @@ fn the_limit_counts_from_the_end_of_the_last_drawn_fault() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_slowest_recovery_is_not_a_pause_of_the_clients() {
     let config = Config { max_backoff: Some(secs(20)), housekeeping: None };
     let test = orrery_harness::sweep::<Worker>(config).clients(2, Just(()));

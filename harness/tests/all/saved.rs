@@ -195,7 +195,7 @@ fn survives(bug: Bug, world: fn(PropertyTest<Voter>) -> PropertyTest<Voter>) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_duplicate_survives() {
     survives(Bug::CountsCopies, |test| {
         let mut links = Links::default();
@@ -206,19 +206,19 @@ fn a_saved_duplicate_survives() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_late_message_survives() {
     survives(Bug::CountsOldVotes, |test| test);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_crash_survives_on_connections() {
     survives(Bug::ForgetsVote, |test| test.connections().faults(faults::none().and(Crash)));
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_stall_survives() {
     survives(Bug::NeverRetries, |test| test);
 }

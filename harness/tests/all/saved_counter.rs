@@ -175,7 +175,7 @@ fn is_a_regression_test(bug: Bug, useless: &[Edit]) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_lost_write_is_a_regression_test() {
     let useless = [Edit::Silent, Edit::Refuses, Edit::AnswersOnce, Edit::DeadAfterRestart];
     is_a_regression_test(Bug::KeepsNoJournal, &useless);
@@ -187,7 +187,7 @@ fn a_panic_is_a_regression_test() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_missed_goal_is_a_regression_test() {
     is_a_regression_test(Bug::NeverResends, &[]);
 }

@@ -204,7 +204,7 @@ fn a_missed_goal_gives_its_reason() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_says_why_its_goal_has_more_time() {
     let test = serves_again(Mistake::NeverResends).faults(faults::none().and(Message));
     let (subject, case) = test.built();

@@ -167,7 +167,7 @@ fn words(plan: &Plan<Json>) -> Vec<&'static str> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_third_life_takes_two_crashes_and_two_restarts_of_one_node() {
     for (_, shrunk) in all_shrunk("two lives") {
         let plan = &shrunk.case.plan;
@@ -184,7 +184,7 @@ fn a_third_life_takes_two_crashes_and_two_restarts_of_one_node() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_gap_takes_one_spell_of_losses() {
     for (_, shrunk) in all_shrunk("no gap") {
         assert_eq!(shrunk.after.total(), 1, "{:?}", shrunk.case.plan);

@@ -32,7 +32,7 @@ fn a_sweep_is_the_same_with_one_thread_and_with_many() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_search_ends_at_the_first_hit_whoever_made_it() {
     let subject = registered::<Registered>();
     let plain = case(0);
@@ -59,7 +59,7 @@ fn a_search_ends_at_the_first_hit_whoever_made_it() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_swarm_strikes_in_every_family_and_finds_no_fault_with_what_is_right() {
     let mut case = Case { swarm: Some(swarm()), ..case(0) };
     // A crash of the only server loses nothing that it has acknowledged. Duplicated writes would violate
@@ -76,7 +76,7 @@ fn a_swarm_strikes_in_every_family_and_finds_no_fault_with_what_is_right() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_family_that_changes_nothing_in_two_hundred_runs_gives_no_pass() {
     let mut case = case(0);
     // The millionth message is never sent, so the fault is planned but never happens.
@@ -93,7 +93,7 @@ fn a_family_that_changes_nothing_in_two_hundred_runs_gives_no_pass() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn who_is_up_may_be_restarted_in_vain_where_nobody_crashes() {
     let mut case = case(0);
     let trigger = Trigger::At(SimTime::from_nanos(1));

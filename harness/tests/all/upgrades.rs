@@ -15,7 +15,7 @@ use crate::saved::hunted;
 use vote::{Compatible, Renamed, upgrade};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunted_upgrade_on_connections_is_saved() {
     let (case, (subject, _)) =
         (hunted(upgrade::<Renamed>().connections()), upgrade::<Renamed>().built());

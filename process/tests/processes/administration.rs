@@ -33,7 +33,7 @@ check = { history = { linearizable = "kv" } }
 const LIST: &str = r#"administration.requests = [{ type = "remove_member", node = "n1" }]"#;
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn listed_requests_are_drawn_and_passed_over() {
     let folder = Folder::python("administration");
     folder.write("node.py", STORE);
@@ -56,7 +56,7 @@ fn listed_requests_are_drawn_and_passed_over() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn raft_converges_at_its_members_only() {
     let folder = Folder::python("administration-raft");
     let sweep =

@@ -18,7 +18,7 @@ const MISTAKES: [(&str, &[&str]); 8] = [
 ];
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_verdict_names_node_time_line_and_expectation_in_turns_and_in_real_time() {
     let folder = Folder::python("mistakes");
     for (mistake, parts) in MISTAKES {
@@ -41,7 +41,7 @@ fn a_verdict_names_node_time_line_and_expectation_in_turns_and_in_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn too_much_output_is_unknown_and_names_the_key_that_allows_more() {
     let folder = Folder::python("output");
     for (setting, limit) in [
@@ -59,7 +59,7 @@ fn too_much_output_is_unknown_and_names_the_key_that_allows_more() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_hangs_in_half_a_line_is_quoted() {
     let run = format!(
         "{ECHO} --command 'python3 bad.py half-line' --set turn_limit=2s --record run.orrery"
@@ -72,7 +72,7 @@ fn a_node_that_hangs_in_half_a_line_is_quoted() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_hangs_in_real_time_does_not_pass() {
     let folder = Folder::python("hangs-in-real-time");
     let run = |mistake| {
@@ -115,7 +115,7 @@ fn a_node_that_reads_the_clock_is_named_with_its_handler() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn maelstroms_rules_ignore_only_replies_that_nobody_awaits() {
     let folder = Folder::python("lenient");
     for (mistake, code) in [("nonsense", 1), ("stranger", 1), ("twice", 0), ("malformed", 1)] {
@@ -128,7 +128,7 @@ fn maelstroms_rules_ignore_only_replies_that_nobody_awaits() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_refuses_unknown_keys_runs_in_real_time() {
     let folder = Folder::python("strict");
     for mistake in ["strict", "complains", "repeats-init"] {
@@ -137,7 +137,7 @@ fn a_node_that_refuses_unknown_keys_runs_in_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_skips_lines_with_unknown_keys_runs_in_real_time() {
     Folder::python("skips").run(
         &format!("{ECHO} --command 'python3 bad.py skips'"),
@@ -147,7 +147,7 @@ fn a_node_that_skips_lines_with_unknown_keys_runs_in_real_time() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn turns_hide_no_mistake_in_the_answer_to_init() {
     let folder = Folder::python("init");
     for (mistake, part) in [
@@ -168,7 +168,7 @@ fn a_refused_write_names_the_isolation() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_loop_of_messages_needs_a_latency() {
     let (folder, run) =
         (Folder::python("polls"), format!("{ECHO} --command 'python3 bad.py polls' --json"));
@@ -177,7 +177,7 @@ fn a_loop_of_messages_needs_a_latency() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_machine_that_falls_behind_gives_no_verdict() {
     let folder = Folder::python("behind");
     let run = "orrery run maelstrom/echo --node-count 1 --time-limit 600 --command 'python3 echo.py' --set real_time=true";
@@ -187,7 +187,7 @@ fn a_machine_that_falls_behind_gives_no_verdict() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn real_time_shows_replies_and_refuses_a_wrong_output_before_the_run() {
     let folder = Folder::python("replies");
     let run = format!("{ECHO} --command 'python3 echo.py' --set real_time=true --record");

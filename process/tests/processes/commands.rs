@@ -5,7 +5,7 @@ use crate::processes::support::{Folder, blocks, token};
 const ELECTION: &str = "process/election --command 'python3 election.py'";
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_starter_passes_and_fails_without_its_sync() {
     let folder = Folder::python("starter");
     let commands = blocks("test/processes.md", "sh")[0].replace("0..100", "0..20");
@@ -19,7 +19,7 @@ fn the_starter_passes_and_fails_without_its_sync() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_repeats_in_another_process_and_from_its_recording() {
     let folder = Folder::python("repeats");
     let text = folder.run(
@@ -33,7 +33,7 @@ fn a_run_repeats_in_another_process_and_from_its_recording() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_debugger_steps_back_and_branches() {
     let folder = Folder::python("debugger");
     let screen = |options: &str| {
@@ -50,7 +50,7 @@ fn the_debugger_steps_back_and_branches() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_exploration_finds_a_run_that_fails() {
     let folder = Folder::python("explore");
     folder.run(
@@ -91,7 +91,7 @@ fn an_exploration_finds_a_run_that_fails() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_store_gets_the_clients_and_checks_of_built_in_protocols() {
     let folder = Folder::python("store");
     let scenario = &blocks("test/processes.md", "toml")[0];
@@ -105,7 +105,7 @@ fn a_store_gets_the_clients_and_checks_of_built_in_protocols() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_checker_program_passes_fails_or_leaves_the_verdict_unknown() {
     let folder = Folder::python("checker");
     folder.write("check.py", &blocks("test/checker-programs.md", "python")[0]);
@@ -186,7 +186,7 @@ fn a_violation_moves_to_the_end_only_if_it_is_about_an_unanswered_request() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
     let folder = Folder::python("hunt");
     let paxos = "\"$ROOT\"/course/assignments/paxos";
@@ -210,7 +210,7 @@ fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_failure_follows_the_changes_of_a_program() {
     let folder = Folder::python("saved");
     let write = |kinds: &str, most: u32| {

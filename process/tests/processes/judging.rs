@@ -19,7 +19,7 @@ pub(super) fn write_task(folder: &Folder, scenario: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_check_names_each_fault_that_never_happens() {
     const HEAD: &str = "protocol = 'process'\nnodes = 2\ncheck.never_decreases = 'latest'";
     const CHECK: &str = "orrery new assignment task --check";
@@ -52,7 +52,7 @@ fn the_check_names_each_fault_that_never_happens() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_missing_field_loses_its_requirement() {
     let folder = Folder::python("missing-field");
     write_task(

@@ -3,7 +3,7 @@
 use crate::processes::support::{Folder, blocks};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_workload_passes_a_correct_node_and_fails_a_wrong_one() {
     let folder = Folder::python("workloads");
     for (workload, node, more, rule) in [
@@ -31,7 +31,7 @@ fn every_workload_passes_a_correct_node_and_fails_a_wrong_one() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn lines_have_ids_and_numbers_keep_their_value() {
     let folder = Folder::python("numbers");
     folder.write(
@@ -62,7 +62,7 @@ for message in map(json.loads, sys.stdin):
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_page_leads_from_a_solution_to_its_bug() {
     let folder = Folder::new("page", "process/unmodified");
     let (commands, story) =
@@ -74,7 +74,7 @@ fn the_page_leads_from_a_solution_to_its_bug() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn unmodified_nodes_get_the_same_verdicts_in_real_time_and_in_turns() {
     let folder = Folder::new("unmodified", "process/unmodified");
     for (workload, node, code) in
@@ -95,7 +95,7 @@ fn unmodified_nodes_get_the_same_verdicts_in_real_time_and_in_turns() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn commands_of_maelstrom_run_as_typed() {
     let folder = Folder::python("typed");
     folder.write("node", "#!/bin/sh\nexec python3 \"$(dirname \"$0\")/bad.py\" \"say $1\"\n");

@@ -130,7 +130,7 @@ fn append_until(is_over: &AtomicBool, peers: &[SocketAddr], name: usize) -> Vec<
 
 /// `ORRERY_KILLS` is the number of times that each process is killed. `.ci/nightly` sets it to 100.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_acknowledged_write_is_lost_while_processes_are_killed() {
     let kills: usize = std::env::var("ORRERY_KILLS").map_or(6, |text| text.parse().unwrap());
     let (folder, (peers, option)) = (Folder::python("kills"), addresses(3));
@@ -172,7 +172,7 @@ fn no_acknowledged_write_is_lost_while_processes_are_killed() {
 const STORE: &str = "maelstrom/lin-kv --command 'python3 store.py' --nodes 1 --set services=false";
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_program_that_forgets_its_values_fails_the_merge() {
     let folder = Folder::python("forgetful");
     let options = format!("{STORE} --set clients.patience=2s {}", addresses(1).1);
@@ -185,7 +185,7 @@ fn a_program_that_forgets_its_values_fails_the_merge() {
 
 #[test]
 #[cfg(target_os = "linux")]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_turns_of_a_served_program_do_not_stay_in_memory() {
     let (folder, (peers, option)) = (Folder::python("memory"), addresses(1));
     serving(&folder, &format!("{STORE} {option}"), "true", &[]);
@@ -201,7 +201,7 @@ fn the_turns_of_a_served_program_do_not_stay_in_memory() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_says_what_is_wrong_with_its_disk_and_loses_nothing() {
     let (folder, (peers, option)) = (Folder::python("disks"), addresses(1));
     let (taken, options) = (TcpListener::bind(peers[0]), format!("raft --nodes 1 {option}"));

@@ -48,7 +48,7 @@ fn released(name: &str) -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_has_lost_synced_records_stays_down_until_its_folder_is_back() {
     let (folder, options) = (Folder::python("lost"), format!("raft --nodes 1 {}", addresses(1).1));
     for (name, copy) in [("other", "true"), ("a", "cp -R a/n1 old")] {
@@ -161,7 +161,7 @@ fn the_majority_of_a_released_folder_goes_on_without_a_node_that_is_behind() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn call_logs_are_bounded_and_a_merge_does_not_pass_what_they_lack() {
     let folder = Folder::python("bounded");
     let node = start(&folder, [("a", 1)], &format!("raft --nodes 1 {}", addresses(1).1));

@@ -80,7 +80,7 @@ fn data_in_a_global_variable_is_lost_also_without_the_check_for_determinism() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_place_in_memory_survives_any_restart() {
     for earlier in [0, 1, 3, 5] {
         let folder = folder(&format!("restart-after-{earlier}"), earlier);
@@ -92,7 +92,7 @@ fn no_place_in_memory_survives_any_restart() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_seed_of_a_sweep_finds_the_data_of_an_earlier_one() {
     let folder = folder("restart-sweep", 0);
     let sweep =

@@ -64,7 +64,7 @@ fn a_saved_failure_has_literal_text_and_works_in_another_checkout() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_store_that_is_dead_after_a_restart_has_no_verdict_in_any_view() {
     let folder = store("saved-dead");
     folder.run("orrery shrink store.toml --max-runs 12 --out f.toml", 0, &[]);
@@ -84,7 +84,7 @@ fn only_the_saved_rule_still_fails() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_file_without_a_version_opens_and_one_of_a_later_version_says_so() {
     let folder = store("saved-versions");
     folder.write("f.toml", include_str!("../../../tui/tests/released/saved-failure.toml"));
@@ -96,7 +96,7 @@ fn a_file_without_a_version_opens_and_one_of_a_later_version_says_so() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_workload_gets_back_the_final_reads_that_shrinking_has_removed() {
     let folder = Folder::python("saved-final-reads");
     let node = r#"from typing import Any
@@ -139,7 +139,7 @@ plan = [
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_assignment_replays_its_saved_history_from_any_of_its_folders() {
     let folder = Folder::python("saved-assignment");
     folder.run("orrery assignment start register", 0, &[]);

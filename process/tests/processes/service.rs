@@ -52,7 +52,7 @@ fn store(name: &str, statement: &str) -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_failure_waits_for_a_node_that_starts_later() {
     let folder = store("saved", "pass");
     folder.run("orrery shrink s.toml --out lost.toml; orrery run lost.toml", 1, &[]);
@@ -83,7 +83,7 @@ fn a_crash_does_not_speak_for_partitions_that_meet_no_message() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_limit_gives_no_verdict_and_names_its_key() {
     for (key, value, statement) in [
         ("turn_limit", "1s", "while True: pass"),

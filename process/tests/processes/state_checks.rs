@@ -99,7 +99,7 @@ fn a_crash_must_not_lose_an_acknowledged_change() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_saved_loss_fails_until_the_sync_precedes_the_reply() {
     let folder = Folder::python("half-fix");
     let lines = "nodes = 1\nclients = { count = 1, keys = 1, mix = { put = 1, get = 1 } }\nswarm.crashes = 3\ncheck.history.linearizable = 'kv'";

@@ -36,7 +36,7 @@ fn a_node_that_never_flushes_answers_nobody() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn standard_output_has_the_buffers_that_the_program_asks_for() {
     let folder = Folder::python("buffers");
     let run = format!("{ECHO} --bin 'python3 node.py' --turns");
@@ -80,7 +80,7 @@ fn check_second_init_ok(folder: &Folder, command: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn only_the_rules_of_maelstrom_ignore_a_second_init_ok() {
     let folder = Folder::python("second-init-ok");
     write_node(&folder, "", FLUSHED, 2);

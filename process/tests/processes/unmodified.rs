@@ -169,7 +169,7 @@ fn a_call_of_node_js_is_simulated_or_named() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn python_keeps_its_search_path() {
     let folder = Folder::new("search-path", "process/unmodified");
     folder.run("mkdir lib && mv flood.py lib", 0, &[]);

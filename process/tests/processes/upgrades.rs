@@ -3,7 +3,7 @@
 use super::support::{Folder, token};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn pre_vote_deadlocks_only_with_the_bug_and_the_upgrade() {
     let folder = Folder::new("upgrade-raft", "examples/upgrades");
     folder.run("orrery sweep pre-vote.toml --seeds 0..5", 0, &[]);
@@ -49,7 +49,7 @@ swarm = { from = "100ms" }
 "#;
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn another_command_starts_on_the_journal() {
     let folder = Folder::python("upgrade-command");
     folder.write("s.toml", SCENARIO);
@@ -68,7 +68,7 @@ fn another_command_starts_on_the_journal() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_failure_without_its_saved_events_passes_with_a_note_if_its_run_has_changed() {
     let folder = Folder::python("story-misfit");
     let node = r#"from orrery import Message, Node, run

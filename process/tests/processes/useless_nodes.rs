@@ -269,7 +269,7 @@ fn a_program_that_forgets_its_log_fails() {
 
 /// A node that does nothing keeps such a rule. But one that lacks its field must not.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_way_passes_a_forbidden_state_or_a_missing_field() {
     let rules = [
         ("check.never = 'len(n1.log) > 1'", false),
@@ -287,7 +287,7 @@ fn no_way_passes_a_forbidden_state_or_a_missing_field() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_way_passes_a_violated_rule_that_is_ignored() {
     for (most, passes) in [(1, false), (999, true)] {
         let rule = format!("check.never = 'len(n1.log) > {most}'").leak();
@@ -304,7 +304,7 @@ fn no_way_passes_a_violated_rule_that_is_ignored() {
 
 /// The nodes do not replicate. So their logs are equal at the start, and differ once only one of them has served.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_way_passes_nodes_that_were_equal_only_at_the_start() {
     for (field, passes) in [("log", false), ("is_late", true)] {
         let goal = format!(

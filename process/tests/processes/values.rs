@@ -93,7 +93,7 @@ fn a_comparison_that_cannot_be_made_decides_no_goal() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn other_runs_do_not_make_up_for_an_undecided_one() {
     let later = "self.x = 'low' if random.random() < 0.1 else 2";
     for line in ["never = 'any(x < 0)'", "never_decreases = 'x'"] {

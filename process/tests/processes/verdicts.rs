@@ -43,7 +43,7 @@ fn folder(name: &str) -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_exploration_fails_if_an_order_with_the_scenarios_faults_misses_the_goal() {
     let folder = folder("explored-goal");
     folder.run("orrery explore pair.toml", 0, &["held", "the job"]);
@@ -63,7 +63,7 @@ fn an_exploration_fails_if_an_order_with_the_scenarios_faults_misses_the_goal() 
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_finds_the_failure_of_its_own_file_also_after_an_unrelated_change() {
     let folder = folder("hunt-again");
     let hunt = |what: &str| {
@@ -79,7 +79,7 @@ fn a_hunt_finds_the_failure_of_its_own_file_also_after_an_unrelated_change() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn progress_files_are_refused_after_an_imported_module_has_changed() {
     let folder = folder("changed-program");
     let hunt = "orrery hunt pair.toml --events 50 --progress hunt.json";

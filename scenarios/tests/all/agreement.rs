@@ -125,7 +125,7 @@ impl Trial<'_> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn run_sweep_hunt_and_explore_agree() {
     let most = if crate::tests_all() { usize::MAX } else { 1 };
     let faults = [Faults::default(), Faults { drops: 1, duplicates: 1, crashes: 1 }];

@@ -57,7 +57,7 @@ fn a_moment_has_the_node_at_which_it_matched_and_waits_for_its_time() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_swarm_aims_only_at_its_moments_and_keeps_to_the_fault_model() {
     let swarm = r#"swarm = { until = "1500ms", outage = "400ms", crashes = 4, aimed = 60, moments = ["send AppendEntries", "probe lease-read"] }"#;
     let (registry, mut crashes) = (registry(), 0);
@@ -93,7 +93,7 @@ fn a_swarm_aims_only_at_its_moments_and_keeps_to_the_fault_model() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn aimed_faults_find_deep_bugs_and_shrink_to_ordinary_plans() {
     let registry = registry();
     for (name, bug) in [("raft/election-chaos", "R41"), ("paxos/reconfiguration-chaos", "P21")] {

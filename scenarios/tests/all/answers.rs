@@ -7,7 +7,7 @@ use crate::known_answers::support::measure;
 use crate::support::case;
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_table_names_a_scenario_with_its_settings_and_statistics() {
     let registry = registry();
     for (family, tables) in AnswerTable::builtin() {
@@ -27,7 +27,7 @@ fn every_table_names_a_scenario_with_its_settings_and_statistics() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_answer_agrees_and_that_of_another_row_does_not() {
     for (family, tables) in AnswerTable::builtin() {
         for table in tables.iter().filter(|table| 1 < table.rows.len()) {

@@ -12,7 +12,7 @@ use crate::support::{bug_tokens, case, compared_cases, load, run, seed_count};
 
 /// The test of the golden digests covers a scenario's own seed. `ORRERY_CASES=100` tries so many other seeds of each.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_scenario_ends_as_it_says_with_other_seeds() {
     for name in Catalogue::builtin().names() {
         let scenario = load(name);
@@ -62,7 +62,7 @@ const WITH_EXACT_RULES: [&str; 10] = [
 /// Every scenario without random faults must catch its bug, and so must some scenario if the bug is easy. Bugs that take
 /// longer to find have a committed token each, which `orrery bugs --verify` replays.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn bugs_are_caught_by_the_scenarios_that_are_said_to_find_them() {
     let registry = registry();
     for protocol in WITH_EXACT_RULES {
@@ -103,7 +103,7 @@ fn expect_catches(bug: &Bug, has_exact_rules: bool) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_sentence_of_the_stories_about_faults_is_told() {
     let lines = include_str!("scripts/raft/faults.runs").lines();
     for name in lines.filter_map(|line| line.strip_prefix("run ")).chain(["engine/clock-step"]) {

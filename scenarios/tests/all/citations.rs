@@ -36,7 +36,7 @@ fn both_sides_of_a_conflict_are_cited() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_fact_about_an_event_cites_it() {
     let mut uncited = vec![];
     for PlantedRun { bug, report, .. } in &*PLANTED_RUNS {

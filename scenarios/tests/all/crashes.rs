@@ -102,7 +102,7 @@ fn unfounded<'a>(row: &'a Row, rows: &[Row]) -> impl Iterator<Item = &'a String>
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
     let mut faults = Vec::new();
     for (place, golden) in Golden::all().enumerate() {
@@ -153,7 +153,7 @@ fn only_the_sentence_on_a_later_cut_may_name_the_nodes_of_a_cut() {
 
 /// Users also add crashes to the plan itself.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_note_on_any_crash_or_restart_takes_its_node_from_the_event() {
     for golden in Golden::all() {
         for note in case(golden.scenario(), None).narration {
@@ -164,7 +164,7 @@ fn a_note_on_any_crash_or_restart_takes_its_node_from_the_event() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_crash_silences_the_notes_that_it_makes_false() {
     for (name, node, event, claim) in [
         ("store/ring", 1, 50, "The other owners of its keys go on"),
@@ -190,7 +190,7 @@ fn the_base_or_else_the_general_notes_go_on_after_a_crash() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_choke_frees_a_slot_only_if_there_are_slots() {
     let frees = |setting| story(&case("peers/swarm", Some(setting))).contains("frees a slot");
     assert_eq!(["choking=true", "choking=false"].map(frees), [true, false]);

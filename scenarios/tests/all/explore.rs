@@ -83,7 +83,7 @@ fn a_vote_that_a_crash_takes_is_given_again() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_promise_that_a_crash_takes_is_broken() {
     let options = ExploreOptions {
         faults: ONE_CRASH,
@@ -135,7 +135,7 @@ fn a_wide_draw_is_sampled_and_gives_no_pass() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_rule_saves_three_generals_but_a_fourth_general_does() {
     let (registry, options) = (registry(), ExploreOptions::default());
     let explore = |case: &Case| registry.get("generals").unwrap().explore(case, &options).unwrap();

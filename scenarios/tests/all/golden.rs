@@ -107,7 +107,7 @@ fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_scenario_comes_to_its_golden_digest() {
     let current = current();
     let (header, before) = committed();

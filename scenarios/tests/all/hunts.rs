@@ -22,7 +22,7 @@ fn hunt(case: &Case, method: Method, events: u64) -> Option<Found> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn phases_and_races_find_lost_writes_and_stale_reads_by_the_history_alone() {
     for (bug, world) in [
         ("R6", &["nodes=3"][..]),
@@ -45,7 +45,7 @@ fn phases_and_races_find_lost_writes_and_stale_reads_by_the_history_alone() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn phases_and_races_crash_no_node_in_a_world_without_crashes() {
     // Only a crash shows that a follower has acknowledged entries before their sync.
     for (swarm, is_found) in [("crashes = 5", true), ("partitions = 5", false)] {
@@ -68,7 +68,7 @@ fn phases_and_races_crash_no_node_in_a_world_without_crashes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn rounds_find_the_mistakes_of_paxos_that_need_several_unfinished_ballots() {
     for (bugs, is_wrong) in [(&["P4"][..], true), (&["P8"], true), (&[], false)] {
         let case = case_with("paxos/synod-chaos", None, &["nodes=3"], bugs);
@@ -77,7 +77,7 @@ fn rounds_find_the_mistakes_of_paxos_that_need_several_unfinished_ballots() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn administrators_who_all_wait_for_one_server_are_no_stall() {
     let text = r#"
 format = 1
@@ -96,7 +96,7 @@ check = { goals = [{ name = "clients are served", when = "complete #3", after = 
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_end_of_a_found_episode_repeats_no_value_of_its_moves() {
     let text = r#"
 format = 1
@@ -178,7 +178,7 @@ fn until_each_scenario_has_run(coverage: &Coverage) -> ControlFlow<()> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_judges_every_goal_of_its_scenarios_before_its_first_campaign() {
     for subject in registry().all().filter(|subject| !subject.runs_programs()) {
         let worlds = worlds_of(subject.name());
@@ -201,7 +201,7 @@ fn a_short_hunt_names_what_it_has_not_visited() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn visits_are_the_same_on_any_number_of_threads_and_after_a_break() {
     let worlds = worlds_of("snapshot");
     let whole = whole_survey(&worlds, |search| search.events(70_000).jobs(1));

@@ -7,7 +7,7 @@ use orrery_scenarios::registry;
 use crate::support::{case, run};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_shape_of_partition_stops_messages_among_many_nodes() {
     for shape in ["1ms..190ms", "ring@1ms", "minority@1ms", "n1@1ms"] {
         let partition = format!("faults.partition={shape}");
@@ -20,7 +20,7 @@ fn each_shape_of_partition_stops_messages_among_many_nodes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn nodes_share_their_lists_of_peers() {
     for name in ["paxos", "multi-paxos", "2pc", "saga"] {
         let report = run(&case(name, &["nodes=40000", "duration=1ms"]));

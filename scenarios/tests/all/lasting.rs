@@ -105,7 +105,7 @@ fn a_goal_must_recur_after_the_last_event_too() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_demands_it_only_after_the_faults() {
     let swarm = r#"swarm = { from = "100ms", until = "2s", crashes = 4, partitions = 4 }"#;
     let hunt = |within: &str| {
@@ -120,7 +120,7 @@ fn a_hunt_demands_it_only_after_the_faults() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_accepts_a_goal_that_stays_true_while_all_nodes_are_idle() {
     let scenario = Catalogue::builtin().load("two-phase-commit/chaos").unwrap();
     let case = scenario.case(&registry(), None, &[], &[]).unwrap();

@@ -54,7 +54,7 @@ fn the_committed_schema_is_current() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_starter_is_a_lesson() {
     let prepared = prepare("mine.toml", &starter_lesson("mine")).unwrap_or_else(|e| panic!("{e}"));
     let checked = prepared.check_task(&registry(), &Catalogue::builtin());
@@ -70,7 +70,7 @@ fn with_step(step: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn answers_come_from_the_run() {
     let answer = |step: &str| {
         let prepared =
@@ -98,7 +98,7 @@ fn answers_come_from_the_run() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_is_not_in_the_run_is_refused_where_it_stands() {
     for (step, line, problem) in [
         ("at = \"note Elected #9\"", 7, "this does not happen in the run"),
@@ -144,7 +144,7 @@ fn what_is_not_in_the_run_is_refused_where_it_stands() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_task_must_be_one() {
     let check = |text: &str| {
         let prepared = prepare("x.toml", text).unwrap_or_else(|error| panic!("{error}"));

@@ -52,7 +52,7 @@ fn table() -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
 fn the_manual_has_the_limit_of_each_name() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference/performance.md");

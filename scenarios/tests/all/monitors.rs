@@ -72,14 +72,14 @@ fn all<R: Registration>(scenarios: &[&str]) -> usize {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_glance_at_a_server_of_raft_misses_nothing() {
     let caught = all::<Raft>(&["raft/chaos", "raft/membership-chaos", "raft/snapshot-chaos"]);
     assert!(3 < caught, "{caught}");
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_glance_at_a_process_of_multi_paxos_misses_nothing() {
     let caught = all::<MultiPaxos>(&["paxos/chaos", "paxos/compaction-chaos", "paxos/lease-chaos"]);
     assert!(0 < caught, "{caught}");

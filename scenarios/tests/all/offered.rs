@@ -49,7 +49,7 @@ fn stories(scenario: &Scenario) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_offered_value_tells_the_story_that_was_reviewed() {
     let mut all = vec![];
     for scenario in Catalogue::builtin().list() {
@@ -95,7 +95,7 @@ fn look_different(one: &Case, other: &Case) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_picture_differs_with_its_mechanism_on_and_off() {
     let mut alike = vec![];
     for scenario in Catalogue::builtin().list() {

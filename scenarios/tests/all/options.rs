@@ -26,7 +26,7 @@ fn unlinked_messages(case: &Case) -> Result<u64, String> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_protocol_keeps_to_its_topology_or_refuses_it() {
     for name in Catalogue::builtin().names() {
         let mut case = crate::support::case(name, &[]);

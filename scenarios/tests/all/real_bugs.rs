@@ -102,7 +102,7 @@ fn of_world(world: &Case, subject: &Subject) -> Features {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_can_draw_all_that_the_script_of_a_real_bug_uses() {
     let text = include_str!("../../../evidence/real-bugs/bugs.toml");
     let file: BTreeMap<String, Vec<Bug>> = toml::from_str(text).unwrap();

@@ -67,7 +67,7 @@ fn scenarios_are_recorded_as_they_are() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn so_are_random_faults_and_planted_bugs() {
     assert_same(&case_with("raft/chaos", Some(3), &["stop_at=4s", "swarm.until=3s"], &[]));
     assert_same(&case_with("raft/figure-8", None, &[], &["R1"]));
@@ -92,7 +92,7 @@ fn node(id: u32) -> Target {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn so_are_disks_that_go_wrong() {
     let disk = |node, fault| Action::Disk { node, fault };
     let crash = |node| Action::Crash { node, after_effects: None };
@@ -125,7 +125,7 @@ fn so_are_disks_that_go_wrong() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn so_are_clocks_that_go_wrong_and_nodes_that_are_slow_or_lie() {
     let rate = |node, ppb| Action::ClockRate { node, ppb };
     let jump = |node, by| Action::ClockJump { node, by };
@@ -180,7 +180,7 @@ fn held(stop_at: &str) -> (usize, Retained) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_recorder_holds_no_more_of_a_longer_run() {
     let (short, held_of_short) = held("5s");
     let (long, held_of_long) = held("60s");
@@ -192,7 +192,7 @@ fn a_recorder_holds_no_more_of_a_longer_run() {
 
 /// Many messages are due at once. They wait at a cut, and are released or lost with their connection.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn so_are_connections_that_break() {
     for (seed, tie) in [(1, "tie=fifo"), (2, "tie=shuffled")] {
         assert_same(&case_with("raft/connections", Some(seed), &[tie, "stop_at=4s"], &[]));

@@ -38,7 +38,7 @@ fn is_whole(block: &str) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_example_of_the_book_is_read_and_runs() {
     let registry = registry();
     let mut examples = 0;

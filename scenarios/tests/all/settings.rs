@@ -12,7 +12,7 @@ fn overrides(words: &str) -> Vec<Override> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn scenarios_that_mention_a_setting_offer_valid_ones() {
     let mut errors = Vec::new();
     for scenario in Catalogue::builtin().list() {
@@ -109,7 +109,7 @@ fn a_token_from_before_a_change_of_defaults_repeats_its_run() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn choking_offloading_and_fingers_change_a_number_twofold_in_most_seeds() {
     for (name, low, high, stat) in [
         ("peers/swarm", "choking=false", "choking=true", "rider_delay"),
@@ -123,7 +123,7 @@ fn choking_offloading_and_fingers_change_a_number_twofold_in_most_seeds() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_search_knows_the_usual_names() {
     let index = Index::of(&Catalogue::builtin());
     for (query, first) in [

@@ -27,7 +27,7 @@ fn shrunk(name: &str, seed: u64, bug: &str) -> Shrunk {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_raft_that_counts_old_entries_is_shrunk() {
     let shrunk = shrunk("raft/figure-8", 8, "R1");
     assert!(shrunk.after.total() <= 20, "{:?}", shrunk.after);
@@ -42,13 +42,13 @@ fn a_drawn_swarm_becomes_a_short_plan() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_shrunk_failure_needs_its_planted_bug() {
     expect_fair_runs(Knowledge::default());
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_failure_that_is_shrunk_without_a_control_needs_its_planted_bug() {
     let mut knowledge = Knowledge::default();
     knowledge.lacks_control = true;

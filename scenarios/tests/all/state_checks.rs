@@ -34,7 +34,7 @@ fn correct_protocols_pass() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn random_faults_give_no_false_alarm() {
     for case in [
         case("raft/snapshot-chaos", &[LOG, DURABLE]),

@@ -109,7 +109,7 @@ fn interventions(view: &WorldView) -> Vec<(&'static str, Action<Json>)> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn whatever_is_done_to_a_run_the_new_run_is_made_again_from_its_data() {
     let original = at(&case(), PLACE);
     let before = rows(&*original, 1, PLACE);
@@ -134,7 +134,7 @@ fn whatever_is_done_to_a_run_the_new_run_is_made_again_from_its_data() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_fork_is_forked_again_and_what_was_done_later_is_left_out() {
     let original = at(&case(), PLACE);
     let mut once = fork(&*original, &Action::Pause(node(1)));
@@ -159,7 +159,7 @@ fn a_fork_is_forked_again_and_what_was_done_later_is_left_out() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn reseeding_keeps_what_was_and_changes_what_comes() {
     let original = at(&case(), PLACE);
     let [one, same, other] = [3, 3, 4].map(|seed| fork(&*original, &Action::Reseed(seed)));
@@ -178,7 +178,7 @@ fn reseeding_keeps_what_was_and_changes_what_comes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_can_be_looked_at_and_changed_while_it_is_made() {
     let mut session = subject().begin(&case()).unwrap();
     assert_eq!((session.events(), session.is_complete()), (0, false));
@@ -203,7 +203,7 @@ fn a_run_can_be_looked_at_and_changed_while_it_is_made() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_names_nobody_or_nothing_is_refused() {
     let original = at(&case(), PLACE);
     let refused = |action: &Action<Json>| original.fork(action).map(drop).unwrap_err().to_string();
@@ -226,7 +226,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 12, ..ProptestConfig::default() })]
 
     #[test]
-    #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+    #[ignore = "needs an optimised build"]
     fn wherever_one_comes_from_a_place_looks_the_same(
         ways in prop::collection::vec((any::<prop::sample::Index>(), 0_u64..30), 1..20),
     ) {

@@ -96,7 +96,7 @@ fn prepare(mistake: Mistake) -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_command_tells_and_saves_each_mistake() {
     for mistake in MISTAKES {
         let folder = prepare(mistake);

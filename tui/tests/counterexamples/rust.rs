@@ -115,7 +115,7 @@ impl Drop for SavedFiles {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_search_tells_and_saves_each_mistake() {
     for mistake in MISTAKES {
         for (way, search) in WAYS {

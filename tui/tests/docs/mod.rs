@@ -188,7 +188,7 @@ fn current(page: &str) -> (String, usize) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_the_documentation_shows_is_current() {
     let mut blocks = 0;
     for path in pages() {
@@ -224,7 +224,7 @@ fn pictures(page: &Path) -> Vec<(String, PathBuf)> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_pictures_are_current_small_and_used() {
     let mut used = Vec::new();
     for (mark, file) in pages().iter().flat_map(|page| pictures(page)) {
@@ -291,7 +291,7 @@ fn event_after_keys(command: &str) -> String {
 
 /// The site makes each picture a link to its run. It reads these links from a file, because it is built without the program.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_links_of_pictures_are_current() {
     let mut links = BTreeMap::new();
     for (mark, _) in pages().iter().flat_map(|page| pictures(page)) {

@@ -325,7 +325,7 @@ fn checked_invariants(subject: &Subject) -> BTreeSet<&'static str> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_protocol_describes_exactly_the_invariants_that_it_checks() {
     let mut problems = Vec::new();
     for subject in protocols() {

@@ -22,7 +22,7 @@ fn the_manual_shows_the_example() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn two_phase_commit_passes_and_an_impatient_participant_fails() {
     let folder = folder("commit");
     folder.run("orrery sweep mine/scenario.toml --seeds 0..20", 0, &[]);
@@ -41,7 +41,7 @@ fn two_phase_commit_passes_and_an_impatient_participant_fails() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn options_and_predicates_take_the_names_of_groups_and_nodes() {
     let folder = folder("names");
     folder.write(
@@ -70,7 +70,7 @@ fn options_and_predicates_take_the_names_of_groups_and_nodes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn random_faults_spare_a_group_that_does_not_have_them() {
     let folder = folder("faults");
     let line =

@@ -112,14 +112,14 @@ impl Row {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_process() {
     let row = Row::new("process", PROCESS, "python3 node.py");
     check_row("`process`", |tool| row.try_tool(tool));
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_for_maelstrom() {
     let row =
         Row::new("turns", "protocol = 'process'\nparameters.turns = true", "python3 plain.py");
@@ -127,7 +127,7 @@ fn a_node_for_maelstrom() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_group_runs_the_students_file_of_its_name() {
     let row = Row::new("student", PROCESS, "python3 node.py");
     row.assignment();

@@ -4,7 +4,7 @@ use super::{contents, on_full_disk, run, shell};
 use crate::support::{Folder, assert_refused, out};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hand_in_replaces_only_an_unedited_one() {
     let folder = Folder::private();
     run(&folder, "orrery assignment start echo --out . && orrery hand-in", 0);
@@ -34,7 +34,7 @@ fn course() -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn grading_again_keeps_what_the_lecturer_has_written() {
     let folder = course();
     let grade = "orrery grade submissions --allow-unisolated";

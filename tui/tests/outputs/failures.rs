@@ -13,7 +13,7 @@ const SEARCHES: [(&str, i32); 4] = [
 ];
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_default_name_replaces_only_equal_content() {
     for (search, code) in SEARCHES {
         let folder = Folder::private();

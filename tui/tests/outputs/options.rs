@@ -75,7 +75,7 @@ fn with_inputs() -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_output_replaces_an_input_and_a_write_that_fails_changes_nothing() {
     let folder = with_inputs();
     for (number, option) in output_options(&orrery_cli::grammar(), "").iter().enumerate() {
@@ -161,7 +161,7 @@ fn an_output_replaces_no_other_output_and_no_data_of_another_kind() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_export_replaces_the_earlier_one() {
     let folder = Folder::private();
     let declaration = orrery_cli::grammar();

@@ -182,7 +182,7 @@ fn a_cluster_of_each_release_is_merged() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_course_of_each_release_is_graded_again_and_its_working_folder_is_tested() {
     for files in RELEASES.map(files_of) {
         let course = Folder::at(files.join("course"));

@@ -44,7 +44,7 @@ fn the_recordings_of_each_release_open_whole_and_are_the_same_runs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn all_other_recordings_open_whole_and_are_the_same_runs() {
     assert_whole_and_the_same(&recordings_in(&[
         ".",

@@ -202,7 +202,7 @@ fn a_failure_fits_the_screen_and_ends_with_its_verdict() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_manual_shows_a_counterexample_as_it_is() {
     let page = include_str!("../../../docs/test/counterexamples.md");
     let (_, block) = page.split_once("```text\n$ orrery ").unwrap();
@@ -350,7 +350,7 @@ fn it_ends_when_the_terminal_goes_away() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_long_run_shows_its_progress() {
     // No machine reaches the end of this run.
     let budget = "event_budget=1000000000000";

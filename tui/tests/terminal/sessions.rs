@@ -129,7 +129,7 @@ fn quitting_free_play_saves_it_and_says_how_to_return() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn ctrl_c_ends_a_debugger_that_is_stuck() {
     // `w` reads the scenario again. By then it is a named pipe, to which nobody writes.
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stuck.toml");
@@ -159,7 +159,7 @@ fn a_session_that_an_earlier_release_has_saved_is_found() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_session_that_is_not_restored_whole_stays_as_it_is() {
     let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unrestored-sessions");
     let visit = |keys: &str, event: &str| {

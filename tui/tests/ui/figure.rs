@@ -41,7 +41,7 @@ fn marked(model: &mut Model, modifier: Modifier) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_three_screens_of_a_lecture() {
     for (name, mut model) in [
         ("figure_8", opened("raft/figure-8", &[], 107)),

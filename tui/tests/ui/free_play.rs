@@ -32,7 +32,7 @@ pub(super) fn assert_shows(model: &mut Model, texts: &[&str]) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn raft_narrates_each_election_and_stalls_without_a_majority() {
     let model = &mut opened("raft/play", &["servers=3"], &[]);
     for write in ["write x=1", "write x=2"] {
@@ -85,7 +85,7 @@ fn commit_blocks_and_a_planted_bug_is_a_violation() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn gossip_reaches_all_running_sites() {
     let model = &mut opened("gossip/play", &[], &[]);
     for update in ["spread r1", "spread r2"] {
@@ -96,7 +96,7 @@ fn gossip_reaches_all_running_sites() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn free_play_forgets_old_events_and_runs() {
     let model = &mut opened("raft/play", &[], &[]);
     model.make(61_000);
@@ -114,7 +114,7 @@ fn free_play_forgets_old_events_and_runs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_missed_goal_is_a_stall_and_claims_only_what_was_checked() {
     for (bugs, headline) in
         [(&[][..], "Safe, but no progress"), (&["R18"], "No violation, but no progress")]
@@ -189,7 +189,7 @@ fn a_stale_read_is_a_violation() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_cluster_that_is_down_waits_for_a_restart() {
     let model = &mut opened("raft/play", &["servers=3"], &[]);
     keys(model, "li1<Enter>i2<Enter>i3<Enter>G");

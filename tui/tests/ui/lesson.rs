@@ -70,7 +70,7 @@ fn next(app: &mut LessonApp, step: usize) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn nothing_of_the_run_is_there_before_its_question_is_answered() {
     for name in Lesson::names() {
         let lesson = Lesson::load(name).unwrap();

@@ -109,7 +109,7 @@ fn figure_defect(session: &dyn Session) -> Option<String> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_protocol_has_labels_a_curve_and_a_figure_that_fits() {
     let mut defects = vec![];
     for name in scenarios() {

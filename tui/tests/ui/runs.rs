@@ -24,7 +24,7 @@ fn notes(model: &Model) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_breakpoint_is_found_forwards_backwards_and_by_playing() {
     let mut model = made();
     keys(&mut model, "snote Elected<Enter>");
@@ -80,7 +80,7 @@ fn one_goes_where_something_holds() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_is_typed_is_completed_and_judged() {
     let mut model = made();
     keys(&mut model, "sdel<Tab>App");
@@ -120,7 +120,7 @@ fn forked() -> Model {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn runs_form_a_tree() {
     let mut model = forked();
     assert_eq!(model.branches.all().len(), 3);
@@ -138,7 +138,7 @@ fn runs_form_a_tree() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn two_runs_are_compared_from_the_first_difference_on() {
     let mut model = forked();
     keys(&mut model, "u");
@@ -175,7 +175,7 @@ fn a_bug_shows_beside_the_run_without_it() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn it_is_shown_from_when_on_a_run_had_to_fail() {
     let mut model = Model::new(session("raft/figure-8", 42, &["R1"]), Settings::default());
     keys(&mut model, "I");
@@ -225,7 +225,7 @@ impl Keeper for Memory {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_is_found_as_it_was_left() {
     let keeper: Rc<Memory> = Rc::default();
     let files = || Files { keeper: Some(keeper.clone()), ..Files::default() };

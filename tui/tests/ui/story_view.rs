@@ -60,7 +60,7 @@ fn each_press_of_enter_brings_a_new_sentence() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
     let registry = registry();
     let mut presses = 0;

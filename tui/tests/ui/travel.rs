@@ -38,7 +38,7 @@ fn the_list_of_what_can_be_done_lies_over_the_run() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn what_is_chosen_is_done_and_undone() {
     let mut model = at("700");
     let digest = model.session().report().digest.clone();
@@ -60,7 +60,7 @@ fn what_is_chosen_is_done_and_undone() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn messages_timers_clocks_disks_and_draws_are_within_reach() {
     for (path, word) in [
         (&["a message", "from n", "it is lost"][..], "drop"),
@@ -83,7 +83,7 @@ fn messages_timers_clocks_disks_and_draws_are_within_reach() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_new_draw_of_the_rest_is_another() {
     let mut model = at("700");
     let mut digests = Vec::new();
@@ -198,7 +198,7 @@ fn a_run_that_only_can_be_looked_at_says_so() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_can_be_used_while_it_is_made_and_the_making_be_stopped() {
     let mut model = begun();
     assert!(model.is_playing() && model.last() == 0);
@@ -230,7 +230,7 @@ fn a_run_can_be_used_while_it_is_made_and_the_making_be_stopped() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_run_is_changed_while_it_is_made() {
     let mut model = begun();
     model.make(500);

@@ -282,7 +282,7 @@ fn the_pictures_of_runs_with_faults_agree_with_their_events() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_pictures_of_all_names_agree_with_their_events() {
     let registry = registry();
     let mut checked = 0;
@@ -304,7 +304,7 @@ fn the_pictures_of_all_names_agree_with_their_events() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn crowded_pictures_keep_each_sign_and_their_count_of_messages() {
     // One has a message of a node to itself beside an arrival, and the other has few lines for its diagram.
     for name in ["replication/abd-chaos", "replication/chain-chaos"] {

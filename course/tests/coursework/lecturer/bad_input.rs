@@ -8,7 +8,7 @@ use orrery_course::{grading, zip};
 use super::class::{Class, SECRET, assert_has};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn broken_submissions_get_a_reason() {
     let class = Class::new("hidden_factor = 0");
     class.append("mini/tests/echo.toml", "turn_limit = \"3s\"");
@@ -48,7 +48,7 @@ with ZipFile("bomb.zip", "w", ZIP_DEFLATED) as bomb: bomb.writestr("node.py", by
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn submissions_reach_only_their_own_files() {
     let class = Class::new("hidden_factor = 0\n[[assignments]]\nname = \"./invariants\"");
     class.shell(r"orrery assignment start invariants; sed -i.old 's/^seeds = .*/seeds = 1/' invariants/*.toml");

@@ -38,7 +38,7 @@ fn assert_feedback_reproduces(class: &Class) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hidden_scenario_costs_only_its_requirement_and_is_secret_until_revealed() {
     let class = with_two_requirements("hidden_factor = 0");
     add_scenario(&class, "hidden/surprise.toml");
@@ -61,7 +61,7 @@ fn a_hidden_scenario_costs_only_its_requirement_and_is_secret_until_revealed() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn grading_repeats_what_a_correction_affects_and_lists_the_changes() {
     let class = with_two_requirements("hidden_factor = 0");
     class.shell("orrery assignment start ./mini --out in/mini/ada");
@@ -94,7 +94,7 @@ fn grading_repeats_what_a_correction_affects_and_lists_the_changes() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn adjustments_and_marks_for_requirements_combine_with_the_tests() {
     let class = Class::with_due_date();
     class.append(
@@ -136,7 +136,7 @@ fn adjustments_and_marks_for_requirements_combine_with_the_tests() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_assignment_with_fixed_requests_fails_its_check() {
     let class = Class::new("hidden_factor = 0");
     class.shell("rm mini/solutions/mutants.toml");

@@ -5,7 +5,7 @@ use super::class::{Class, assert_has};
 const NOTE: &str = "`edition` is ignored";
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_course_gets_the_same_tests_with_any_edition_or_none() {
     let class = Class::empty();
     class.shell("orrery assignment start paxos --out in/paxos/ann");

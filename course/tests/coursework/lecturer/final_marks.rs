@@ -112,7 +112,7 @@ fn unknown_lateness_leaves_the_late_days_of_later_work_unknown() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn grading_one_assignment_writes_what_grading_all_would() {
     let class = with_two_assignments("hidden_factor = 0");
     class.upload("ann_11_900_node.py");

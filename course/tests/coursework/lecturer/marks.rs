@@ -8,7 +8,7 @@ const NOT_DETERMINISTIC: &str =
     "self.note('drawn', value=open('/dev/urandom', 'rb').read(8).hex())";
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn hidden_seeds_count_and_stay_hidden_until_they_are_revealed() {
     let class = Class::new("hidden_factor = 10");
     // Exactly one of the two passes the public seed.
@@ -72,7 +72,7 @@ fn weights_hints_and_lateness_combine() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn saved_results_last_until_their_inputs_change() {
     let class = Class::new("hidden_factor = 0");
     class.submit("ada", "pass");
@@ -131,7 +131,7 @@ fn a_broken_interpreter_gives_no_mark() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_reference_that_is_not_deterministic_fails_the_calibration() {
     let class = Class::new("hidden_factor = 0");
     assert_has(&class.shell("orrery course calibrate --seeds 30"), "says-it: 30 seeds");
@@ -149,7 +149,7 @@ fn a_node_that_is_not_deterministic_gets_the_same_files_twice() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn grading_and_calibration_print_one_json_object() {
     let class = Class::new("hidden_factor = 0");
     let json = |code, command: &str| -> Json {
@@ -192,7 +192,7 @@ fn a_course_moves_with_its_assignment_and_doubts_an_absolute_path() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_secret_draws_further_corners() {
     let class = Class::empty();
     // Only a student who fails a test gets the files of the tests.

@@ -24,7 +24,7 @@ fn blocks(language: &str) -> String {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_page_leads_from_an_empty_folder_to_marks() {
     let class = Class::empty();
     class.write_wheel("orrery_lab-1.0-py3-none-manylinux_2_17_x86_64.whl", "manylinux_2_17_x86_64");

@@ -172,7 +172,7 @@ fn a_roster_that_cannot_be_used_is_explained() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_roster_is_read_as_people_and_spreadsheets_write_it() {
     let class = Class::new("hidden_factor = 0");
     for (roster, upload, marks) in [
@@ -223,7 +223,7 @@ fn a_hand_in_is_found_inside_other_archives() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_disguised_copy_is_reported_with_its_lines() {
     let class = Class::new("hidden_factor = 0");
     let solution = |name| {

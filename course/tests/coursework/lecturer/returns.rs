@@ -56,7 +56,7 @@ fn assert_page(page: &[u8], student: usize) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_class_of_canvas_needs_two_gradings() {
     let class = Class::new("hidden_factor = 0\nlate_cost = 10");
     let name = |student| {
@@ -98,7 +98,7 @@ fn a_class_of_canvas_needs_two_gradings() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_class_of_moodle_needs_one_grading_if_the_course_has_its_due_date() {
     let class = Class::new("hidden_factor = 0\nlate_cost = 10");
     class.append("course.toml", "due = 2027-03-01T23:59:00+01:00");

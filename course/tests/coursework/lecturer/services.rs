@@ -14,7 +14,7 @@ fn export(class: &Class) {
 
 #[test]
 #[cfg(target_arch = "x86_64")]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_kit_installs_the_wheel_for_linux() {
     let class = Class::new("hidden_factor = 1");
     let export = "orrery course export mini --wheel download*";

@@ -15,7 +15,7 @@ fn class_with_two_requirements(time_limit: &str) -> Class {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_slow_submission_ends_at_the_time_limit() {
     let class = class_with_two_requirements("10s");
     class.submit("ada", "import time; time.sleep(0 if self.config else 11)");
@@ -31,7 +31,7 @@ fn a_slow_submission_ends_at_the_time_limit() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_slow_test_gives_no_mark_and_a_later_grading_resumes() {
     let class = class_with_two_requirements("10s");
     // The lecturer's checker stands for a slow machine. It is slow only while the file `busy` exists.

@@ -54,7 +54,7 @@ fn mistakes_in_the_manifest_have_their_line() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_finds_weak_tests_and_misspelled_solutions() {
     let desk = Desk::with_template();
     desk.edit(MANIFEST, "never-counts", "never-cuonts\", \"never-syncs");
@@ -69,7 +69,7 @@ fn a_check_finds_weak_tests_and_misspelled_solutions() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_finds_a_rule_that_is_wrong_for_shrunk_runs() {
     let desk = Desk::with_template();
     // Without enough requests, no solution keeps this rule.
@@ -84,7 +84,7 @@ fn a_check_finds_a_rule_that_is_wrong_for_shrunk_runs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_names_the_cheat_that_earns_all_points() {
     const COMMAND: &str = "new assignment mine --check --sample 0";
     let desk = Desk::with_template();
@@ -108,7 +108,7 @@ fn a_check_names_the_cheat_that_earns_all_points() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_finds_a_rule_that_fails_an_empty_run() {
     let desk = Desk::with_template();
     let replies = "    replies = run.select(\"ok\")\n";
@@ -118,7 +118,7 @@ fn a_check_finds_a_rule_that_fails_an_empty_run() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_token_of_a_failing_reference_works_as_printed() {
     let desk = Desk::with_template();
     desk.edit("mine/solutions/reference.py", "step = 1", "step = 0");
@@ -146,7 +146,7 @@ fn the_corners_of_the_template_stay_as_they_are() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
     const COMMAND: &str = "new assignment mine --mutants";
     let desk = Desk::with_template();

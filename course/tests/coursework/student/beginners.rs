@@ -25,7 +25,7 @@ run(Mine)
 "#;
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_mistake_is_named_without_the_protocol() {
     let desk = Desk::new().start("register");
     desk.write("node.py", NODE);
@@ -75,7 +75,7 @@ fn hint_shows_the_line(language: Language, before: &str, statements: &[&str]) {
 
 #[test]
 #[cfg(unix)]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn python_shows_the_line_of_a_wrong_call_and_of_a_loop() {
     let statements = ["self.send('x', {});", "while True: pass #"];
     hint_shows_the_line(Language::Python, "self.reply_error(", &statements);
@@ -99,14 +99,14 @@ fn go_shows_the_line_of_a_wrong_call_and_of_a_loop() {
 
 #[test]
 #[cfg(unix)]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn rust_shows_the_line_of_a_wrong_call() {
     let statements = [r#"cx.send("x", body("a"));"#];
     hint_shows_the_line(Language::Rust, r#"cx.reply_error(request, 10, "echo"#, &statements);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_shrunk_crash_keeps_the_nodes_that_the_handout_promises() {
     let desk = Desk::new().start("delivery");
     desk.edit("node.py", "self.reply_error(", "self.peers[1]; self.reply_error(");

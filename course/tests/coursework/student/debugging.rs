@@ -41,7 +41,7 @@ fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn pdb_sees_the_time_the_random_numbers_and_the_journal_of_the_run() {
     let desk = Desk::new().start("echo");
     desk.write("node.py", NODE);
@@ -66,7 +66,7 @@ fn pdb_sees_the_time_the_random_numbers_and_the_journal_of_the_run() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_test_skips_a_breakpoint_and_prints_the_command_that_stops_there() {
     const ECHO: &str = "from orrery import Node, run
 class Mine(Node):
@@ -87,7 +87,7 @@ run(Mine)";
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_failure_remarks_on_values_that_json_converts() {
     const SENDER: &str = "from orrery import Node, run
 class Mine(Node):
@@ -115,7 +115,7 @@ run(Mine)";
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_refuses_its_requests_uses_no_hint() {
     Desk::new().start("echo").says("hint unique", 0, "none was used");
     Desk::new().start("glomers-4-counter").says("hint", 0, "none was used");

@@ -23,7 +23,7 @@ fn each_built_in_assignment_with_several_requirements_has_stages() {
 /// The nightly job takes the stages of all assignments.
 #[cfg(unix)]
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn stages_earn_their_points() {
     let mut script = Command::new(format!("{ROOT}/.ci/assignments"));
     script.args(["--stages", env!("CARGO_BIN_EXE_orrery"), "echo", "commit", "paxos", "raft"]);
@@ -47,7 +47,7 @@ fn plant(desk: &Desk, mistake: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn mistakes_that_need_another_script_in_the_second_raft_lose_points() {
     let desk = second_raft();
     for (mistake, requirement) in [
@@ -62,7 +62,7 @@ fn mistakes_that_need_another_script_in_the_second_raft_lose_points() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_limit_on_a_size_shows_the_size_and_no_trace() {
     let desk = second_raft();
     plant(&desk, "compacts-only-memory");
@@ -134,7 +134,7 @@ fn store(table: &str) -> Desk {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_never_answers_at_a_declared_size_loses_points() {
     let desk = store("").start("./store");
     desk.write("node.py", &NODE.replace("STATEMENT", "pass"));
@@ -147,7 +147,7 @@ fn a_node_that_never_answers_at_a_declared_size_loses_points() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_rerun_finds_what_the_written_scenario_does_not() {
     let reruns =
         "[reruns]\nscenarios = ['tests/three.toml']\nset = ['link.duplicate=50%']\nseeds = 1";

@@ -67,7 +67,7 @@ fn a_refresh_replaces_the_tests_and_keeps_the_work() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hidden_scenario_uses_the_public_checker() {
     let desk = Desk::with_template();
     desk.write("mine/hidden/crashes.toml", &desk.read("mine/tests/crashes.toml"));
@@ -93,7 +93,7 @@ fn a_second_refresh_keeps_the_first_copy() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_check_names_a_timeout_that_the_swarm_cannot_outlast() {
     let desk = Desk::with_template();
     let check = "new assignment mine --check";

@@ -16,7 +16,7 @@ fn tickets(keys: &str, old: &str, new: &str) -> Desk {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn liveness_earns_a_share() {
     let desk = tickets(
         "kind = 'liveness'",
@@ -30,7 +30,7 @@ fn liveness_earns_a_share() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_reaches_a_limit_is_tried_once() {
     for (limit, statement, mishap) in [
         ("turn_limit=2s", "while True: pass", "limit"),
@@ -84,7 +84,7 @@ fn a_budget_earns_its_best_band() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn crash_points_find_a_missing_sync() {
     let desk = tickets("kind = 'safety'\ncrash_points = true", "self.sync()", "");
     let failure = &desk.failing("increasing")["failure"];
@@ -111,7 +111,7 @@ fn an_exploration_that_spends_its_budget_costs_no_point() {
 const HUNT: &str = "kind = 'safety'\nhunt = { events = 3000, scenario = 'tests/crashes.toml' }";
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_finds_what_no_run_does_and_tells_its_story() {
     let desk =
         tickets(HUNT, "max(journal, default=0)", "max(journal, default=0) * (self.restarts < 2)");
@@ -128,7 +128,7 @@ fn a_hunt_finds_what_no_run_does_and_tells_its_story() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_spends_its_budget_in_proportion_to_the_seeds() {
     let desk = tickets(HUNT, "", "");
     for (seeds, events) in [(3, 3_000), (6, 6_000)] {
@@ -140,7 +140,7 @@ fn a_hunt_spends_its_budget_in_proportion_to_the_seeds() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_searches_each_world_with_its_own_requests() {
     let vary = "3000, vary = [[], ['parameters.request_values.take.size=[1, 2]']]";
     let keys = HUNT.replace("3000", vary);
@@ -151,7 +151,7 @@ fn a_hunt_searches_each_world_with_its_own_requests() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_suspect_is_a_remark_and_costs_no_point() {
     let forgets = "self.flag = bool(journal) and self.restarts < 3; self.last = ";
     let desk = tickets(HUNT, "self.last = ", forgets);
@@ -187,7 +187,7 @@ serve()";
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_does_not_shrink_a_node_that_hangs() {
     let keys = format!("{HUNT}\nset = ['turn_limit=2s']");
     let desk = tickets(
@@ -218,7 +218,7 @@ fn a_token_answers_a_task_unless_it_changes_the_scenario() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_checker_earns_points_for_each_wrong_node_unless_it_accuses_the_correct_one() {
     let desk = Desk::new().start("invariants");
     let reference = &Assignment::load("invariants").unwrap().files["solutions/reference.py"];
@@ -237,7 +237,7 @@ fn a_checker_earns_points_for_each_wrong_node_unless_it_accuses_the_correct_one(
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_checker_of_shards_agrees_with_a_trial_of_all_orders() {
     let desk = Desk::new().start("sharded-kv");
     let output = std::process::Command::new("python3")
@@ -250,7 +250,7 @@ fn the_checker_of_shards_agrees_with_a_trial_of_all_orders() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_test_begins_with_the_requirement_that_failed_last() {
     let desk = tickets("kind = 'safety'", "max(journal,", "max([],");
     desk.edit("assignment.toml", "seeds = 10", "seeds = 1");

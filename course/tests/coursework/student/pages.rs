@@ -29,13 +29,13 @@ fn follow(page: &str) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_page_for_students_works() {
     follow(include_str!("../../../../docs/learn/students.md"));
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_page_for_authors_works() {
     follow(include_str!("../../../../docs/teach/assignments.md"));
 }

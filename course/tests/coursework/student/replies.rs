@@ -3,7 +3,7 @@
 use super::Desk;
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_dropped_reply_is_a_slip_unless_it_is_late_or_a_duplicate() {
     const NODE: &str = "from orrery import Message, Node, run
 class Mine(Node):

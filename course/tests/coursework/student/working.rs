@@ -29,7 +29,7 @@ fn skeleton_runs_and_tokens_rebuild_it(language: Language) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_python_skeleton_runs_and_tokens_rebuild_it() {
     skeleton_runs_and_tokens_rebuild_it(Language::Python);
 }
@@ -47,13 +47,13 @@ fn the_go_skeleton_runs_and_tokens_rebuild_it() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_rust_skeleton_runs_and_tokens_rebuild_it() {
     skeleton_runs_and_tokens_rebuild_it(Language::Rust);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn results_depend_neither_on_jobs_nor_on_folders() {
     let desk = Desk::new().start("echo");
     desk.edit(
@@ -88,7 +88,7 @@ fn usual_slips_are_named_and_cost_no_hint() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_failure_begins_with_its_exception_and_the_own_line() {
     let desk = Desk::new().start("echo");
     desk.edit("node.py", ECHO, "(lambda: (lambda: (lambda: request['absent'])())())()");
@@ -112,7 +112,7 @@ fn changed_tests_do_not_count_and_deleted_ones_come_back() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn watching_tests_the_saved_code() {
     let desk = Desk::new().start("echo");
     let mut child = desk
@@ -152,7 +152,7 @@ fn a_test_that_is_killed_leaves_no_folder() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hand_in_repeats_and_has_the_sources_and_the_hints() {
     let desk = Desk::new().start("echo");
     desk.says("hint echo --again", 0, "0 of 4");

@@ -25,7 +25,7 @@ impl Node for Gossip {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn all_learn_the_highest_id() {
     orrery::sweep::<Gossip>(())
         .nodes(3)

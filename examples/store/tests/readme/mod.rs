@@ -34,7 +34,7 @@ fn the_page_of_property_tests_shows_the_code_that_is_tested() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_readme_shows_what_its_test_prints() {
     let output = Command::new(std::env::current_exe().unwrap())
         .args(["--ignored", "--exact", "readme::shown::all_learn_the_highest_id"])

@@ -48,37 +48,37 @@ fn check_row<N: Testable>(test: fn(bool, Pace) -> PropertyTest<N>, rule: &str, s
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn retry_without_key() {
     check_row(retry_without_key::test, retry_without_key::RULE, Pace::Ticks);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn lock_without_fencing() {
     check_row(lock_without_fencing::test, lock_without_fencing::RULE, Pace::Times15);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn lease_from_reply() {
     check_row(lease_from_reply::test, lease_from_reply::RULE, Pace::Times1000);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn read_at_deposed_leader() {
     check_row(read_at_deposed_leader::test, read_at_deposed_leader::RULE, Pace::Times15);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn ack_before_sync() {
     check_row(ack_before_sync::test, ack_before_sync::RULE, Pace::Short);
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn dual_write() {
     check_row(dual_write::test, dual_write::RULE, Pace::Times1000);
 }

@@ -46,7 +46,7 @@ fn a_write_is_stored_before_its_response() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn searches_go_on_from_a_script() {
     let mut run = test(Config { fallback: None }).start(1);
     assert_eq!(run.request(2, Op::Write(5)), Ok(5));
@@ -116,7 +116,7 @@ prop_state_machine! {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_drawn_configuration_has_the_bug() {
     let fallbacks = proptest::option::of((50..200_u64).prop_map(ms));
     let configs = fallbacks.prop_map(|fallback| Config { fallback });

@@ -182,7 +182,7 @@ fn searches_find_what_follows_a_script() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn proptest_shrinks_a_stale_read_to_few_steps() {
     for seed in 0..crate::size(1, 20) {
         let config = proptest::test_runner::Config::with_cases(1_000);
@@ -201,7 +201,7 @@ fn proptest_shrinks_a_stale_read_to_few_steps() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn steps_outlast_a_timer_of_45_seconds_unless_their_waits_are_stated() {
     let finds_stale_read = |test: PropertyTest<Server>, steps| {
         let config = proptest::test_runner::Config::with_cases(1_000);

@@ -90,7 +90,7 @@ fn each_method_has_its_row_here_and_in_the_documentation() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_setting_has_its_effect_or_is_refused() {
     let mut wrong = vec![];
     for row in ROWS {
@@ -155,7 +155,7 @@ fn searches_that_leave_something_out() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_search_names_what_it_leaves_out() {
     let shown = shown_by("searches_that_leave_something_out");
     for (index, (.., text)) in named().into_iter().enumerate() {

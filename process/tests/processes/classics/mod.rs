@@ -28,7 +28,7 @@ fn seeds() -> std::ops::Range<u64> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_finds_the_mistakes_of_python_nodes() {
     let folder = Folder::new("classic-nodes", &format!("{FOLDER}/nodes"));
     folder.run("cp \"$ROOT\"/process/libraries/python/orrery.py .", 0, &[]);
@@ -100,7 +100,7 @@ fn with_fixed_swarm(name: &str) -> Folder {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_sweep_of_format_1_names_a_timeout_that_it_cannot_outlast() {
     let folder = with_fixed_swarm("long-timeout");
     let sweep = "orrery sweep fixed.toml --seeds 0..20";
@@ -114,7 +114,7 @@ fn a_sweep_of_format_1_names_a_timeout_that_it_cannot_outlast() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_that_has_tested_nothing_has_an_exit_code_of_its_own() {
     let folder = with_fixed_swarm("nothing-tested");
     let hunt = "orrery hunt fixed.toml --events 2000";

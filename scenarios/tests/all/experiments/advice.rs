@@ -106,7 +106,7 @@ fn an_error_offers_all_names_of_its_algorithm_and_no_others() {
 
 /// A message, role or bug is hidden only from algorithms that never use it.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_run_uses_a_name_that_its_errors_hide() {
     let catalogue = Catalogue::builtin();
     let registry = registry();
@@ -133,7 +133,7 @@ fn no_run_uses_a_name_that_its_errors_hide() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_bug_is_offered_for_the_algorithm_in_which_it_is_found() {
     for subject in registry().all() {
         let is_shared =

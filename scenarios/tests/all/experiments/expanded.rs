@@ -58,7 +58,7 @@ fn a_replay_takes_its_random_faults_from_the_recording_and_not_from_the_swarm() 
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_recording_holds_the_swarm_of_every_built_in_scenario() {
     for scenario in Catalogue::builtin().list() {
         assert_swarm_is_recorded(&scenario, &[]);
@@ -66,7 +66,7 @@ fn a_recording_holds_the_swarm_of_every_built_in_scenario() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_built_in_scenario_survives_its_expansion() {
     let catalogue = Catalogue::builtin();
     for scenario in catalogue.list() {

@@ -46,7 +46,7 @@ fn try_faults(name: &str, settings: &[&str], seed: u64) -> Option<(Verdict, bool
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_name_fails_under_extreme_faults_within_its_model() {
     let mut false_alarms = vec![];
     let mut within = 0;

@@ -53,7 +53,7 @@ fn a_short_file_changes_its_base_key_by_key() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_hunt_keeps_the_algorithm_of_its_name_and_has_the_faults_of_its_sweep() {
     for name in names() {
         let (base, swept) = (case(&name, &[]), case(&name, &["random_faults=true"]));

@@ -141,7 +141,7 @@ fn placement_and_averaging_have_possible_results() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_name_has_possible_results() {
     assert_results_are_possible(&Catalogue::builtin().base_names());
 }

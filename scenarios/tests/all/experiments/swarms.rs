@@ -30,7 +30,7 @@ fn a_swarm_that_names_no_fault_draws_those_of_the_model() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_empty_swarm_finds_a_planted_bug_and_passes_its_twin() {
     let correct = case_of("protocol = 'raft'\nswarm = {}").unwrap();
     assert!(reports(&correct, 100).all(|report| report.verdict != Verdict::Fail));

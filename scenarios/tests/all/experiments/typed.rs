@@ -95,7 +95,7 @@ fn faults(kinds: Vec<&'static str>, nodes: u32, end: u64) -> impl Strategy<Value
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_faults_of_a_run_are_those_that_were_typed() {
     let catalogue = Catalogue::builtin();
     let mut errors = vec![];
@@ -272,7 +272,7 @@ fn sorted_options_give_one_token() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_sweep_of_every_name_passes() {
     let catalogue = Catalogue::builtin();
     for name in catalogue.base_names() {

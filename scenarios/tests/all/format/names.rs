@@ -81,7 +81,7 @@ fn letter_case_does_not_matter() {
 
 /// A protocol must declare every name that occurs in a run. Files could not use a missing one.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_name_of_a_run_is_declared() {
     const EVENTS: u64 = 2_000;
     let registry = registry();

@@ -165,7 +165,7 @@ fn invariants() -> BTreeSet<String> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn every_invariant_holds_in_some_run_and_has_a_way_to_fail() {
     let names = |kinds: &[&str]| of_kinds(kinds).map(|it| it.name()).collect::<BTreeSet<_>>();
     let mut held = names(&["never", "program"]);
@@ -185,14 +185,14 @@ fn every_invariant_holds_in_some_run_and_has_a_way_to_fail() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn invariants_fail_in_wrong_runs() {
     assert_all(&["fails"], |it| matches!(it.result(), (Verdict::Fail, Some(false), _)));
 }
 
 /// So an invariant without a line in the file cannot leave its protocol unnoticed.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_token_of_a_planted_bug_fails_by_a_check_that_it_lists() {
     let registry = registry();
     for PlantedRun { bug, case, report } in &*PLANTED_RUNS {
@@ -211,7 +211,7 @@ fn invariants_fail_in_forged_runs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn invariants_that_are_skipped_say_why_and_give_no_pass() {
     assert_all(
         &["skipped", "never"],

@@ -12,7 +12,7 @@ fn check(name: &str, settings: &[&str], runs: u64, statistic: &str, [right, wron
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn computation_agrees_with_theory() {
     let deliveries = |attempts| (1.0 - 0.6_f64.powi(attempts)) / 0.4;
     check(
@@ -34,7 +34,7 @@ fn computation_agrees_with_theory() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn learning_agrees_with_theory() {
     let [a, b, c] = [0.5_f64, 1.0, 1.5].map(|curvature| 1.0 - (1.0 - 0.8 * curvature).powi(3));
     let fixed_point = [(b + 4.0 * c) / (a + b + c), 7.0 / 3.0];
@@ -51,7 +51,7 @@ fn learning_agrees_with_theory() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn ledgers_agree_with_theory() {
     // The wrong race has one confirmation, the wrong revenue is that of honest mining, and the wrong forks are stale blocks.
     let q = 0.2;

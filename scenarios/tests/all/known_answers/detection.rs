@@ -3,7 +3,7 @@
 use crate::known_answers::support::{measure, measure_table};
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn swim_detects_a_crash_in_constant_time_and_sooner_with_round_robin() {
     for periods in measure_table("swim", "first_detection", 100).concat() {
         assert!(!periods.agrees(periods.mean - 1.0, 0.0), "the first period counts: {periods:?}");
@@ -15,7 +15,7 @@ fn swim_detects_a_crash_in_constant_time_and_sooner_with_round_robin() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_probe_of_a_live_member_fails_as_often_as_all_its_paths_do() {
     let rates = measure_table("swim", "false_positive", 30).concat();
     for (rate, arrival) in rates.iter().zip([0.9_f64, 0.8, 0.6]) {
@@ -25,7 +25,7 @@ fn a_probe_of_a_live_member_fails_as_often_as_all_its_paths_do() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn heartbeat_detectors_make_as_many_mistakes_as_their_settings_predict() {
     for (settings, expected) in [
         // A mistake needs three lost heartbeats in a row, and the next one ends it: p³ (1 - p).

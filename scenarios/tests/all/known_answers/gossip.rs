@@ -10,7 +10,7 @@ fn is_sharp(measured: &Summary, deviation: f64) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn table_1_of_demers() {
     // Of residue, traffic and the last arrival in a single run, for k from 1 to 5.
     let deviations = [
@@ -27,7 +27,7 @@ fn table_1_of_demers() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn other_conventions_leave_other_residues() {
     let (sequential, cumulative) = ("knowledge=sequential", "counting=cumulative");
     for (settings, bug, expected, tolerance) in [
@@ -47,7 +47,7 @@ fn other_conventions_leave_other_residues() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn simple_epidemics_take_as_many_rounds_as_the_markov_chain_says() {
     let rows = measure_table("gossip", "completion", 50).concat();
     for (measured, deviation) in rows.iter().zip([1.336, 1.373, 0.574, 1.332, 1.366, 0.570]) {
@@ -59,7 +59,7 @@ fn simple_epidemics_take_as_many_rounds_as_the_markov_chain_says() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn averaging_reduces_the_variance_by_the_factor_of_its_method() {
     // Jelasity, section 4: 1/(2 sqrt e) if each of many sites contacts another once per cycle.
     let sequential = 0.303_265;

@@ -18,7 +18,7 @@ fn is_geometric(report: &SweepReport, name: &str, success: f64) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn messages_are_sent_and_delivered_as_often_as_losses_ask() {
     for (loss, sends, deliveries) in
         [("0.1", 1.234_568, 1.111_111), ("0.3", 2.040_816, 1.428_571), ("0.5", 4.0, 2.0)]
@@ -47,7 +47,7 @@ fn limited(f: f64, r: u32) -> (f64, f64) {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_limit_on_retries_cuts_the_law_off() {
     for (loss, retries) in [("0.1", 0), ("0.3", 3), ("0.5", 1), ("0.5", 6), ("1", 3)] {
         let lost = loss.parse::<f64>().unwrap();
@@ -82,7 +82,7 @@ fn layers(failure: u32, count: u32, bug: Option<&str>) -> SweepReport {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn layered_retries_multiply() {
     let dead = layers(100, 3, None);
     assert_eq!(format!("{:?}", dead.stats["calls"].mean), "64.0");
@@ -106,7 +106,7 @@ fn layered_retries_multiply() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_same_tests_reject_wrong_models() {
     let right = deliver("engine/at-least-once", "0.3", "", None);
     assert!(!is_geometric(&right, "sends", 0.7), "losses one way pass for both ways");

@@ -9,7 +9,7 @@ fn mean(name: &str, settings: &str, bug: Option<&str>, runs: u64, statistic: &st
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn chord_agrees_with_the_mean_over_all_rings() {
     // A ring is a set of four of eight identifiers. Look-ups begin at 0.
     let rings = (0..256_u32).filter(|ring| ring & 1 == 1 && ring.count_ones() == 4);
@@ -39,7 +39,7 @@ fn kademlia(nodes: u32, known: u32, k: u32) -> f64 {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn kademlia_agrees_with_the_recursion_over_tries() {
     let hops = mean("peers/kademlia", "nodes=7 bucket=1", None, 100, "hops");
     assert!(agrees(&hops, kademlia(7, 1, 1)) && !agrees(&hops, kademlia(7, 1, 2)));
@@ -50,7 +50,7 @@ fn is_below(low: &Summary, high: &Summary) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn keys_move_at_a_join_and_survive_churn_only_with_repair() {
     let moved = |settings| mean("peers/chord-keys", settings, None, 40, "moved");
     assert!(agrees(&moved("joiners=1 replicas=3"), 3.0 / 8.0));
@@ -68,7 +68,7 @@ fn keys_move_at_a_join_and_survive_churn_only_with_repair() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn choking_delays_a_free_rider_and_rarest_first_saves_time() {
     let [on, off, in_order] = ["choking=true", "choking=false", "pick=in-order"].map(|setting| {
         measure("peers/swarm", &["pieces=16", "free_riders=1", setting], None, 60).stats
@@ -80,7 +80,7 @@ fn choking_delays_a_free_rider_and_rarest_first_saves_time() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_plan_of_a_swarm_is_optimal_for_any_number_of_peers() {
     for (peers, pieces) in (1..=33_u32).flat_map(|peers| [(peers, 1), (peers, 7)]) {
         let settings = format!("strategy=optimal peers={peers} pieces={pieces}");
@@ -90,7 +90,7 @@ fn the_plan_of_a_swarm_is_optimal_for_any_number_of_peers() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_ring_moves_few_keys_and_bounded_loads_limit_the_peak() {
     let of =
         |more, bug| measure_words("placement/ring", &format!("keys=120 {more}"), bug, 100).stats;

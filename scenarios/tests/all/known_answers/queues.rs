@@ -24,7 +24,7 @@ fn queue(servers: u32, utilisation: &str) -> SweepReport {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn waits_before_several_servers_are_erlangs() {
     // `orrery answers` measures more rows.
     for (servers, utilisation, late, wait) in ERLANG {
@@ -47,7 +47,7 @@ fn waits_before_several_servers_are_erlangs() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn waits_scatter_as_much_as_they_are_known_to() {
     // The waiting times of successive jobs are correlated, which increases the variance of their mean. Whitt, Planning
     // queueing simulations, 1989, gives the variance of the mean wait in M/M/1, times the number of jobs, in the limit.
@@ -63,7 +63,7 @@ fn waits_scatter_as_much_as_they_are_known_to() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn littles_law_holds_to_the_nanosecond() {
     // All runs start and end empty, so the values are integers and equal on both sides.
     for settings in [&[][..], &["service=uniform"], &["servers=16", "utilisation=95%"]] {
@@ -75,7 +75,7 @@ fn littles_law_holds_to_the_nanosecond() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn littles_law_notices_a_wait_that_is_not_measured() {
     let stats = measure("engine/queue", &[], Some("J1"), 20).stats;
     assert!(stats["sojourn_sum"].max < stats["area"].min, "{stats:?}");

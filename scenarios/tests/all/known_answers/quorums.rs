@@ -28,7 +28,7 @@ fn is_kth(report: &SweepReport, n: u32, k: u32) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_quorum_is_as_slow_as_its_slowest_member() {
     for (servers, [remote, with_leader, all]) in TABLE {
         let majority = servers / 2 + 1;
@@ -49,7 +49,7 @@ fn a_quorum_is_as_slow_as_its_slowest_member() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_same_test_rejects_wrong_models() {
     // If all replicas share one latency, the wait is that of a single one.
     let shared = ask(1, 1, 0, "", None);

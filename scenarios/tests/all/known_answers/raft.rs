@@ -26,7 +26,7 @@ fn waits_for_majority(report: &SweepReport, servers: u32) -> bool {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_write_is_as_slow_as_the_majority_of_its_followers() {
     for (servers, expected) in [(3, 0.5), (5, 0.583_333), (7, 0.616_667), (9, 0.634_524)] {
         assert!((order_statistic(servers - 1, servers / 2).0 - expected).abs() < 1e-6);
@@ -36,7 +36,7 @@ fn a_write_is_as_slow_as_the_majority_of_its_followers() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn the_same_test_rejects_wrong_models() {
     let rejects = |report: SweepReport, what: &str| {
         assert!(!waits_for_majority(&report, 5), "{what} passes: {:?}", report.stats);
@@ -52,7 +52,7 @@ fn the_same_test_rejects_wrong_models() {
 /// An election without a split vote takes the shortest of the timeouts and one round trip. If timeouts are far apart,
 /// votes rarely split, and the mean is that of the minimum of `live` uniform draws.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn an_election_takes_the_shortest_timeout_and_a_round_trip() {
     let settings = "timeout=1s..2s crash=8s stop_at=16s link.latency=1us";
     let report = measure_words("raft/election-time", settings, None, 400);

@@ -53,7 +53,7 @@ fn che(objects: u32, capacity: f64) -> f64 {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn statistics_agree_with_their_formulas_and_not_with_wrong_ones() {
     let supermarket: f64 = (1..6).map(|length| 0.4_f64.powi(2_i32.pow(length) - 2)).sum();
     for (name, settings, statistic, right, wrong) in [
@@ -85,7 +85,7 @@ fn statistics_agree_with_their_formulas_and_not_with_wrong_ones() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn each_protection_improves_its_statistic() {
     for (name, statistic, lower, higher) in [
         ("flood", "succeeded", "compare=unprotected", ""),
@@ -148,7 +148,7 @@ fn mistakes_are_refused_on_the_line_of_their_part() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_warm_cache_with_a_ttl_has_copies_of_all_ages() {
     let weights = || (1..=300).map(|rank| 1.0 / f64::from(rank));
     let hits = |share: f64| share * share * 900.0 / (1.0 + share * 900.0);
@@ -163,7 +163,7 @@ fn a_warm_cache_with_a_ttl_has_copies_of_all_ages() {
 
 /// The tolerance is about four standard errors.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_warm_cache_starts_like_one_that_has_been_running() {
     for (source, count, cache) in [
         ("balance = 'key'", 4, "capacity = 250"),

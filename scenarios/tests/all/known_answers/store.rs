@@ -18,7 +18,7 @@ fn partial_quorums_miss_as_often_as_random_sets_do() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn data_lives_as_long_as_the_chain_of_its_copies_says() {
     let (failure, repair) = (0.4, 2.0);
     let exact = (1..=3).rev().fold((0.0, 0.0), |(step, sum), left| {

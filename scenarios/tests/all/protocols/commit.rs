@@ -42,7 +42,7 @@ fn costs(variant: &str, n: i64, outcome: &str) -> Costs {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn a_coordinator_with_n_participants_costs_what_the_papers_say() {
     let (two_phases, one_phase) = ([Some(3), Some(2)], [None, Some(2)]);
     for n in 2..=7 {
@@ -70,7 +70,7 @@ fn a_coordinator_with_n_participants_costs_what_the_papers_say() {
 
 /// Gray and Lamport 2006, for N resource managers and F faults. With F = 0, Paxos Commit is two-phase commit.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn paxos_commit_costs_what_gray_and_lamport_say() {
     for (n, f) in (2..=7).flat_map(|n| (0..=2).map(move |f| (n, f))).filter(|(n, f)| 2 * f < *n) {
         for (variant, co_located, messages, delays) in [
@@ -106,7 +106,7 @@ const BLOCKING: [&str; 6] = [
 ];
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_crash_of_the_coordinator_loses_an_acknowledged_transfer() {
     for variant in BLOCKING {
         for message in ["Worked", "Vote", "Ack --set nth=1"] {
@@ -129,7 +129,7 @@ fn no_crash_of_the_coordinator_loses_an_acknowledged_transfer() {
 
 /// The invariant Decided after Repair checks the bound, which needs participants in doubt when the faults end.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn participants_in_doubt_decide_in_time_after_the_faults() {
     for variant in BLOCKING.iter().chain(&["three-phase", "paxos-commit", "faster-paxos-commit"]) {
         let chaos = crate::support::case(

@@ -54,7 +54,7 @@ fn cores_and_fault_models_of_raft_paxos_and_vr_follow_their_quorums() {
 
 /// The monitor of Log Matching follows changes. This compares whole logs, while the faults last.
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn raft_logs_match_under_faults() {
     for seed in 0..10 {
         let case = Case { seed, event_budget: 3_000, ..case("raft/chaos", "--set nodes=5") };

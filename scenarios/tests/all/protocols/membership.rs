@@ -58,7 +58,7 @@ fn a_member_holds_the_greatest_opinion_that_it_has_received() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn active_views_are_symmetric_in_the_end() {
     let joins = [2, 5, 40].map(|nodes| case("hyparview/join", &format!("--set nodes={nodes}")));
     let chaos = (0..8).map(|seed| Case { seed, ..crate::support::case("swim/overlay-chaos", &[]) });

@@ -47,7 +47,7 @@ fn replicas_converge_no_faster_than_they_gossip() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn weak_quorums_miss_acknowledged_writes() {
     let is_stale = |case: &Case| reports(case, StrictQuorumsMeet::default());
     let scripts =

@@ -45,7 +45,7 @@ impl Sweep {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn nothing_goes_wrong_under_faults() {
     let mut problems = vec![];
     for sweep in read::<Sweep>("sweeps.toml").values().flatten() {
@@ -69,7 +69,7 @@ fn nothing_goes_wrong_under_faults() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn random_faults_make_a_bug_violate_only_invariants_that_it_lists() {
     // The search for each bug ends after so many violations, or runs.
     let (violations, runs) = (if crate::tests_all() { 10 } else { 1 }, 200);

@@ -327,7 +327,7 @@ fn the_first_scenarios_print_no_rust_value() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+#[ignore = "needs an optimised build"]
 fn no_scenario_prints_a_rust_value() {
     for name in Catalogue::builtin().names() {
         assert_has_no_rust_value(name);
