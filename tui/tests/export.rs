@@ -132,6 +132,7 @@ fn a_graph_names_both_ends_of_every_edge_and_says_where_they_are() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn pictures_and_pages_are_well_formed_and_load_nothing() {
     for run in &RUNS[crate::size(1, 0)..] {
         let svg = export("svg", run);

@@ -23,6 +23,7 @@ fn claims(waits: bool) -> PropertyTest<Lock> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn one_holder() {
     claims(true).run(0..size(3, 100));
 }
@@ -101,6 +102,7 @@ fn a_failure_of_a_hunt_stays_a_test() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn the_lock_is_acquired_again_and_again_but_nobody_holds_it_for_good() {
     let acquired = |w: &Seen<'_, Lock>| w.history().ok_since_heal(Op::Acquire) > 0;
     claims(true).recurs_after_heal("acquired again", secs(5), acquired).run(0..size(2, 20));
@@ -136,6 +138,7 @@ fn no_lease_survives_a_pause() {
 
 /// Clients see a mutex as long as no holder loses the lock.
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn without_faults_it_is_a_mutex() {
     let long = orrery::sweep::<Lock>(Config { lease: secs(3_600), waits: true })
         .clients(3, prop_oneof![Just(Op::Acquire), Just(Op::Release)])

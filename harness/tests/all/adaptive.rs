@@ -170,6 +170,7 @@ fn what_a_test_states_holds() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_node_that_backs_off_reaches_its_goal_after_any_outage() {
     let test = |goal: fn(&Backoff) -> bool| {
         sweep::<Backoff>(()).after_heal("answered", secs(12), move |w| w.up().all(goal))

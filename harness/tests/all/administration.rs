@@ -143,6 +143,7 @@ fn the_manual_has_this_example() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_right_store_passes_runs_and_hunts() {
     let found = with_changes(Mistake::None).find(0..crate::size(12, 300)).unwrap();
     assert!(found.is_none(), "{}", found.unwrap());

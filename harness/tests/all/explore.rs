@@ -298,6 +298,7 @@ fn senders(count: usize) -> Nodes<Part> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn of_nodes_that_are_alike_it_counts_how_many_are_where() {
     for count in 2..=crate::size(3, 5_u64) {
         let alike = senders(count as usize).alike().unwrap();

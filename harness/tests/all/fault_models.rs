@@ -115,6 +115,7 @@ fn no_fault_of_a_smaller_run_outlives_the_heal_of_a_core() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn claims_after_the_heal_of_a_core_see_only_the_core() {
     passes(reunited(Flaw::None, 2).heals_only_a_core(), crate::size(10, 100));
 }

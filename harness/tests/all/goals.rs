@@ -96,11 +96,13 @@ fn a_node_that_backs_off_beyond_the_stated_limit_fails() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_run_with_long_outages_finds_a_node_that_backs_off_too_far() {
     assert!(swept(agents(secs(300), secs(60)).outages(secs(0)..secs(600))).is_some());
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_node_that_backs_off_within_the_stated_limit_passes() {
     let twin = || agents(secs(20), secs(60));
     assert_eq!(checked(twin()), None);
@@ -111,6 +113,7 @@ fn a_node_that_backs_off_within_the_stated_limit_passes() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn shorter_outages_are_a_way_out() {
     let test = agents(secs(300), secs(60)).faults(faults::none().and(Partition));
     assert_eq!(checked(test.outages(secs(0)..secs(2)).faults_for(secs(10))), None);
@@ -188,6 +191,7 @@ impl Node for Flag {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_goal_about_writes_fails_only_where_writes_are_requested() {
     let test = |behaviour| {
         sweep::<Flag>(behaviour).workload(2, ["read", "write", "delete"]).after_heal(
@@ -203,6 +207,7 @@ fn a_goal_about_writes_fails_only_where_writes_are_requested() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn nodes_that_were_equal_only_at_the_start_have_not_converged() {
     let test = |behaviour| {
         let write = Action::Request { client: ClientId(1), operation: "Write".into(), to: None };

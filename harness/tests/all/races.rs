@@ -83,6 +83,7 @@ fn race(has_incarnations: bool, seed: u64) -> Option<Found> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_response_from_before_a_restart_meets_the_next_request() {
     for seed in 0..crate::size(2, 8) {
         let (_, report) = race(false, seed).expect("tags repeat").run().unwrap();

@@ -92,6 +92,7 @@ fn a_long_backoff_is_found_and_named_beside_any_other_timer() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_short_backoff_passes() {
     test(Some(20), Some(600)).run(0..crate::size(3, 100));
 }

@@ -49,6 +49,7 @@ fn words(case: &Case) -> Vec<&'static str> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn three_writes_are_all_that_a_jumping_version_takes() {
     for seed in 0..crate::size(2, 20) {
         let shrunk = shrunk(&buggy(seed, "SKIPS"));
@@ -62,6 +63,7 @@ fn three_writes_are_all_that_a_jumping_version_takes() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_stale_read_takes_two_writes_and_the_read() {
     for seed in 0..crate::size(2, 20) {
         let shrunk = shrunk(&buggy(seed, "STALE"));

@@ -118,6 +118,7 @@ fn finds(test: impl Fn() -> PropertyTest<Logger>) -> [bool; 3] {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_durable_field_may_wait_for_its_sync() {
     for saving in [Saving::Syncs, Saving::SyncsLater, Saving::Compacts] {
         assert_eq!(finds(|| test(saving).durable(["log"])), [false; 3], "{saving:?}");
@@ -132,6 +133,7 @@ fn a_node_is_not_blamed_for_its_disk() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_missing_or_late_write_or_sync_fails_without_a_fault() {
     for saving in [
         Saving::NoWrite,
@@ -148,6 +150,7 @@ fn a_missing_or_late_write_or_sync_fails_without_a_fault() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_node_must_agree_with_itself_across_restarts() {
     let test = |saving| test(saving).agrees_on_log("one log", |node| &node.log);
     assert_eq!(finds(|| test(Saving::Syncs)), [false; 3]);
@@ -155,6 +158,7 @@ fn a_node_must_agree_with_itself_across_restarts() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn nodes_must_agree_with_each_other() {
     let test = |nodes| {
         test(Saving::Syncs).nodes(nodes).agrees_on_value("first", |it| it.log.first().copied())

@@ -20,6 +20,7 @@ fn swept(case: &Case, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_sweep_is_the_same_with_one_thread_and_with_many() {
     let case = Case { bugs: vec![String::from("STALE")], ..case(0) };
     let one = swept(&case, 0..crate::size(30, 300), 1);

@@ -265,6 +265,7 @@ fn sweep_of(subject: &Subject, case: &Case, seeds: u64) -> SweepResults {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn no_useless_node_passes() {
     let mut passing = vec![];
     for (property, test, noticed) in PROPERTIES {
@@ -280,6 +281,7 @@ fn no_useless_node_passes() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn every_correct_node_passes() {
     for (property, test, _) in PROPERTIES {
         for node in crate::size(vec![Busy], vec![Correct, Busy]) {

@@ -233,11 +233,13 @@ fn prepare(property: &Property, name: &str) -> Folder {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn no_useless_program_passes() {
     cross(false);
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_correct_program_passes() {
     cross(true);
 }

@@ -59,6 +59,7 @@ fn check_places(text: &str, errors: &ScenarioErrors) {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn damaged_scenarios_are_refused_in_place() {
     let (registry, mut dice) = (registry(), Dice(1));
     let mut refused = 0;

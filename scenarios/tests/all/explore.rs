@@ -252,6 +252,7 @@ fn a_search_without_enough_memory_is_unknown() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn the_number_of_threads_changes_no_result() {
     for (name, bug, timers) in
         [("gossip/small", None, 5), ("raft/small", Some("R2"), 2), ("commit/transfer", None, 1)]

@@ -12,6 +12,7 @@ fn prepare(name: &str, text: &str) -> Result<Prepared, String> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn every_lesson_can_be_taken_to_its_end() {
     for name in Lesson::names().take(crate::size(1, usize::MAX)) {
         let lesson = Lesson::load(name).unwrap_or_else(|errors| panic!("{}", errors.plain()));

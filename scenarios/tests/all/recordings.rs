@@ -51,6 +51,7 @@ fn assert_same(case: &Case) -> Vec<WorldView> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn scenarios_are_recorded_as_they_are() {
     let names = [
         "engine/at-least-once",

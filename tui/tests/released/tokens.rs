@@ -25,6 +25,7 @@ fn assert_runs_with_one_note(folder: &Folder, token: &str) {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn the_tokens_of_drawn_commands_run_with_one_note() {
     let scratch = Folder::private();
     for release in ["0.1.6", "0.1.7", "0.1.8"] {

@@ -64,6 +64,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: crate::size(12, 96), ..ProptestConfig::default() })]
 
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn nothing_panics(which in any_session(), is_ascii: bool, user_inputs in proptest::collection::vec(any_user_input(), 1..60)) {
         let settings = Settings { is_ascii, has_picker: true, ..Settings::default() };
         let mut model = Model::new(Box::new(session(which)), settings);
@@ -81,6 +82,7 @@ proptest! {
     }
 
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn a_step_back_undoes_a_step(start in 1_u64..51) {
         let mut model = open(split_brain());
         model.go(start - 1);

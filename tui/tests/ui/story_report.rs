@@ -234,6 +234,7 @@ fn a_slow_message_is_under_way_and_a_crashed_sender_has_no_lane() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn an_epidemic_agrees_with_the_states_of_its_nodes() {
     for nodes in [8, 30, crate::size(60, 1_000)] {
         let model = &mut experiment("gossip", &[&format!("nodes={nodes}"), "stop_at=2300ms"]);
@@ -333,6 +334,7 @@ fn only_rivals_for_one_role_share_a_track() {
 
 /// The bars come from the events of faults, and the view from the world.
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn the_faults_of_the_timeline_are_those_of_the_world() {
     let model = &mut experiment("raft/chaos", &[]);
     let is_fault = |event: &u64| model.session().fault(*event).is_some();

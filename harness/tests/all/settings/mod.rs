@@ -195,6 +195,7 @@ fn a_crash_of_one_of_two_nodes_leaves_both_in_the_core() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn every_search_keeps_the_limit_on_nodes_that_are_down() {
     for (limit, fails) in [(1, false), (2, true)] {
         let test = || {

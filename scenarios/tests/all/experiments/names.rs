@@ -27,6 +27,7 @@ fn names() -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_file_with_only_a_name_has_the_run_of_that_name() {
     for name in names() {
         let file = case_of(&format!("protocol = '{name}'")).expect(&name);

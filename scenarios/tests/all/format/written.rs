@@ -326,6 +326,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(crate::size(50, 1_000)))]
 
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn every_item_reads_back(item in item(), replaces: bool) {
         // Writing reads its result back item by item, and refuses an item that would change.
         let text = PlanFile::write("raft/x", replaces, std::slice::from_ref(&item)).map_err(|error| {
@@ -336,6 +337,7 @@ proptest! {
     }
 
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn plans_read_back_as_the_plan_of_a_case(actions in vec(of_links(), 0..6), behind in vec(any::<u64>(), 6)) {
         let named = NAMES.iter().map(|name| Item {
             name: Some((*name).into()),

@@ -7,6 +7,7 @@ use orrery_sim::NodeId;
 use crate::support::{case, case_with, run};
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn costs_follow_their_formulas_at_any_size() {
     for n in crate::size(vec![3], vec![2_u32, 3, 6, 13]) {
         let check = |name, settings: &str, statistic: &str, expected: u32| {

@@ -131,6 +131,7 @@ proptest! {
 
     /// Idempotence, commutativity, associativity, and the bottom.
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn joins_are_least_upper_bounds(happenings in happenings()) {
         for kind in KINDS {
             let (copies, _) = replicas(kind, &happenings);
@@ -148,6 +149,7 @@ proptest! {
 
     /// A replica shows the meaning of the updates that it has, by a definition that does not involve replicas.
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn a_state_is_what_its_updates_mean(happenings in happenings()) {
         for kind in KINDS {
             let (copies, made) = replicas(kind, &happenings);
@@ -159,6 +161,7 @@ proptest! {
 
     /// Deltas may be joined before they are sent. Together they give the same states.
     #[test]
+    #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
     fn joined_deltas_are_the_state(happenings in happenings()) {
         for kind in KINDS {
             let alone: Vec<Happening> = happenings.iter().filter(|it| {

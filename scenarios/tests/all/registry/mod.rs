@@ -45,6 +45,7 @@ fn cases_of_all_protocols() -> Vec<Case> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn handlers_are_pure_and_a_seed_or_a_copy_gives_the_same_run() {
     let mut seen = BTreeSet::new();
     for mut case in cases_of_all_protocols() {

@@ -24,6 +24,7 @@ macro_rules! folders {
     ($($name:ident)*) => {
         const FOLDERS: &[&str] = &[$(stringify!($name)),*];
         $(#[test]
+        #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
         fn $name() {
             check_folder(stringify!($name));
         })*
@@ -290,6 +291,7 @@ fn check_folder(folder: &str) {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn other_folders() {
     for path in entries("").filter(|it| it.extension().is_none_or(|it| it != "rs" && it != "md")) {
         assert!(path.is_dir(), "no test reads {}", path.display());

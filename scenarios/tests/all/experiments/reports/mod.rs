@@ -279,6 +279,7 @@ fn draw(name: &str, runner: &mut TestRunner) -> Case {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn each_statement_of_a_report_is_true() {
     for name in NAMES {
         let mut runner = TestRunner::deterministic();
@@ -347,6 +348,7 @@ const STILL_TRUE: [&str; 3] =
     ["AppendEntries to n2..n4 was lost", "in 9, every answer", "timeout 154 to 281 ms"];
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn a_report_with_one_change_is_rejected() {
     let experiments: [(&str, &[&str]); 8] = [
         ("raft", &["duration=2s", "faults.partition=leader@500ms..1500ms"]),

@@ -235,6 +235,7 @@ fn hops(run: &Run) -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn the_numbers_of_a_result_are_those_of_the_run() {
     for (name, expectation) in EXPECTATIONS {
         let mut runner = TestRunner::deterministic();
@@ -253,6 +254,7 @@ fn the_numbers_of_a_result_are_those_of_the_run() {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn each_base_has_a_result_with_and_without_faults() {
     let faults = ["faults.crash=n1@500ms", "faults.partition=n2@500ms..1500ms"];
     for line in BASES.lines().filter(|line| !line.starts_with('#')) {

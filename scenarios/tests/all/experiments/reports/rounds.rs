@@ -239,6 +239,7 @@ fn has_raw_event(text: &str) -> bool {
 }
 
 #[test]
+#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn no_name_shows_a_raw_event_in_its_report_or_its_headlines() {
     let catalogue = Catalogue::builtin();
     for name in catalogue.base_names().into_iter().step_by(crate::size(6, 1)) {
