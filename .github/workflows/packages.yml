@@ -23,7 +23,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - run: .ci/site
+      - run: packaging/site
       - uses: actions/upload-artifact@v6
         with:
           name: site
@@ -60,10 +60,10 @@ jobs:
         with:
           name: site
           path: target/site
-      - run: python .ci/package ${{ matrix.system }} --site target/site --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - run: python packaging/build ${{ matrix.system }} --site target/site --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - if: matrix.system == 'linux'
         run: sudo apt-get update && sudo apt-get install --yes redis-server
-      - run: python .ci/try-package
+      - run: python packaging/try
       - if: matrix.system == 'windows'
         run: cargo test --locked --package orrery-sandbox --test windows
       - uses: actions/upload-artifact@v6

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
-      - run: .ci/site
+      - run: packaging/site
       - uses: actions/upload-pages-artifact@v5
         with:
           path: dist/site

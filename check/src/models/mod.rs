@@ -4,8 +4,8 @@
 // `linearizability/subjects.rs`, and a line in `docs/test/checking.md`.
 //
 // The tests compare each checker with its definition on a few hundred small random histories. Before you change a checker, compare
-// 10,000 for each model: `ORRERY_CASES=10000 cargo test --release -p orrery-check --features thorough --test check`.
-// The readers of files must not keep what they have read, so `.ci/release large-files` gives them 200 MB of each kind.
+// 10,000 for each model: `ORRERY_CASES=10000 cargo test --release -p orrery-check --test check`.
+// The readers of files must not keep what they have read, so a test gives them 200 MB of each kind if `ORRERY_ALL` is set.
 
 pub mod bag;
 pub mod container;

@@ -1,6 +1,6 @@
 //! The assignments that come with Orrery.
 //!
-//! After a change in `course/assignments`, run `.ci/assignments PROGRAM NAME` with a release build. Only the nightly job does so for all.
+//! After a change in `course/assignments`, run `course/tests/assignments PROGRAM NAME` with a release build. Only the nightly job does so for all.
 //! It tries the reference, the skeleton and every wrong solution, also those in `solutions/second`, which have another design.
 //! It also tries the stages in `stages.py`, which solve only the first requirements, and must earn all their points.
 //! `orrery new assignment NAME --mutants` lists the mutants that keep all points.

@@ -1,5 +1,5 @@
 //! What an event costs through a `TestRun`, as a multiple of its cost in `.run`. Both have the same nodes and invariant, and one
-//! client. Run with `cargo bench --manifest-path evidence/benches/harness/Cargo.toml --profile release`.
+//! client. Run with `cargo bench --package orrery-harness-benches`.
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 

@@ -1,4 +1,4 @@
-//! Makes one search of a property test at one size, as in `searches hunt-events 200000`. `.ci/bench --only searches` runs it at two
+//! Makes one search of a property test at one size, as in `searches hunt-events 200000`. `evidence/benches/run --only searches` runs it at two
 //! sizes, and measures its time and memory.
 //!
 //! The nodes keep a log that grows with the run, because such a log shows the costs that grow too fast.

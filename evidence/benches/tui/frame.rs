@@ -1,5 +1,5 @@
 //! What a frame of the debugger costs: a step and the screen after it, on a wide terminal. At most 16 ms, which is a frame at 60 Hz.
-//! Run with `cargo bench --manifest-path evidence/benches/tui/Cargo.toml --bench frame`.
+//! Run with `cargo bench --package orrery-benches --bench frame`.
 
 use divan::Bencher;
 use orrery_debugger::action::Action;

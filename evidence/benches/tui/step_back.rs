@@ -1,5 +1,5 @@
 //! What a step back costs after 100 000 events of nodes that are copied by replay.
-//! Run with `cargo bench --manifest-path evidence/benches/tui/Cargo.toml --profile test --bench step_back`:
+//! Run with `cargo bench --package orrery-benches --features thorough --profile test --config .cargo/thorough.toml --bench step_back`:
 //! property tests open the debugger in such a profile.
 
 use divan::Bencher;

@@ -1,4 +1,4 @@
-//! Prints what the checkers cost: `cargo run --release --manifest-path evidence/figures/Cargo.toml`.
+//! Prints what the checkers cost: `cargo run --profile bench --package orrery-figures`.
 //!
 //! The histories are generated from fixed seeds. Rows about histories of other projects read the
 //! folder that `ORRERY_HISTORIES` names (default `../shared/histories`), and say so if it is missing.

@@ -12,7 +12,7 @@ const INTRODUCTION: &str = "\
 
 A mutant is a protocol with one changed condition, bound or statement. The share of mutants that the protocol's scenarios
 detect measures how well they would find a mistake that nobody has planted.
-.ci/README.md explains the command and its changes.
+evidence/README.md explains the command and its changes.
 
 A search runs the protocol's scripts once, including those of rare schedules, and its scenarios with random faults with
 many seeds. It *detects* a mutant if a run does not pass, or has over ten times its usual events. The runs are checked by the

@@ -1,8 +1,7 @@
-// This crate is a workspace of its own, which neither the commands at the root nor `.ci/run` build. Run cargo in its folder, so that
-// cargo finds the flag in `.cargo/config.toml` there.
+// This crate is a workspace of its own, which the commands at the root do not build. Run cargo in its folder, so that cargo finds the
+// flag in `.cargo/config.toml` there.
 //
-// After a change of this crate or of `harness/kernel`, run `.ci/tokio test`. It tests the crate, the seal and the example on axum, with and
-// without the flag. `.ci/tokio all` adds the other examples, counted blocks and other versions of tokio, and builds the benchmark.
+// After a change of this crate or of `harness/kernel`, run the script `check` in this folder. Its first lines explain its arguments.
 // A test checks that the code in `docs/test/tokio.md` is in the examples.
 //
 // A change of sockets or files needs a body in `tests/all/parity.rs`, or a line in the README's table of differences.

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-/// Where `.ci/package` puts these files, below an archive's folder or the prefix of an installed wheel.
+/// Where `packaging/build` puts these files, below an archive's folder or the prefix of an installed wheel.
 const FOLDER: &str = "share/orrery";
 
 /// The folder with these files.

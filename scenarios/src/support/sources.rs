@@ -6,9 +6,9 @@ use std::process::Command;
 /// An address that does not exist: the name is reserved for examples (RFC 2606).
 const PLACEHOLDER: &str = "https://example.com/orrery.git";
 
-/// The public repository of a program that is built for other machines. `.ci/package` sets it, and it may be empty.
+/// The public repository of a program that is built for other machines. `packaging/build` sets it, and it may be empty.
 const SHIPPED_FROM: Option<&str> = option_env!("ORRERY_SHIPPED_FROM");
-/// The public repository of a published crate. `.ci/crates` sets it, and it is empty in a clone.
+/// The public repository of a published crate. `packaging/crates` sets it, and it is empty in a clone.
 const PUBLISHED_FROM: &str = env!("CARGO_PKG_REPOSITORY");
 /// The folder of this crate. A shipped program does not contain it.
 const FOLDER: Option<&str> =

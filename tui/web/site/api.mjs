@@ -1,4 +1,4 @@
-// Adds the API documentation that `.ci/api` has written, without the source code.
+// Adds the API documentation that `packaging/site` has written, without the source code.
 
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";

@@ -10,7 +10,7 @@
 //! `src` is this module, `page` is the page, and `site` puts both together with the manual and the API documentation.
 //! Code that the module uses must not start a thread, read a file or ask `std::time::Instant`. `orrery_sandbox::Instant` works everywhere.
 //!
-//! `.ci/web` lints and type-checks the module and the page. `.ci/browser target/debug/orrery` builds the site and tests it in two browsers, which
+//! `.ci/run languages` lints and type-checks the module and the page. `tui/web/tests/run target/debug/orrery` builds the site and tests it in two browsers, which
 //! `.ci/run` does not. With `SCREENSHOTS=FOLDER`, each test leaves a picture there. The tests limit the words and the font size of the first
 //! view, and run axe-core. They step a paused run, and wait for no fixed time.
 

@@ -70,7 +70,7 @@ fn folder() -> Result<PathBuf, String> {
         if !is_site(Path::new(&named)) {
             let folder = shell_path(&named);
             return Err(format!(
-                "{VARIABLE} names a folder without the lab: `.ci/site {folder}` builds it"
+                "{VARIABLE} names a folder without the lab: `packaging/site {folder}` builds it"
             ));
         }
         return Ok(named.into());
@@ -83,7 +83,7 @@ fn folder() -> Result<PathBuf, String> {
     let Some(sources) = local_sources() else {
         return Err(format!(
             "the lab for browsers is missing: {why}\n\
-             Or build it in a clone with `.ci/site FOLDER`, and set {VARIABLE}."
+             Or build it in a clone with `packaging/site FOLDER`, and set {VARIABLE}."
         ));
     };
     let built = sources.with_file_name("dist").join("site");

@@ -9,19 +9,18 @@ import sys
 import tempfile
 from pathlib import Path
 
-from workspace import ROOT
-
 from .tables import tell
 
+ROOT = Path(__file__).resolve().parents[3]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve()
 # Without this feature, reading the processor time crashes under valgrind. Earlier commits lack it.
 FOR_VALGRIND = "rustix/use-libc-auxv"
 
 
-def build(folder: Path, target: Path, name: str) -> Path:
+def build(folder: Path, target: Path, name: str, profile: str = "release", features: str = "") -> Path:
     tell(f"building {name} in {folder}")
-    command = ["cargo", "build", "--release", "--locked", "--bin", name, "--target-dir", str(target)]
-    command += ["--features", FOR_VALGRIND]
+    command = ["cargo", "build", "--profile", profile, "--locked", "--bin", name, "--target-dir", str(target)]
+    command += ["--features", f"{FOR_VALGRIND} {features}"]
     if subprocess.run(command, cwd=folder).returncode != 0:
         sys.exit(f"{name} cannot be built")
     return target / "release" / name
@@ -29,7 +28,7 @@ def build(folder: Path, target: Path, name: str) -> Path:
 
 def build_measure() -> Path:
     """The program of `cargo measure`."""
-    return build(ROOT / "evidence/measure", TARGET / "bench/measure", "orrery-measure")
+    return build(ROOT / "evidence/measure", TARGET / "bench/measure", "orrery-measure", "bench", "thorough")
 
 
 def given(path: str) -> Path:

@@ -8,9 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, Collection
 
-from workspace import ROOT
-
-from .builds import FOR_VALGRIND, TARGET, build, build_measure
+from .builds import FOR_VALGRIND, ROOT, TARGET, build, build_measure
 from .processes import AS_EXPECTED, UNKNOWN, VERDICTS, run
 from .settings import Settings
 from .tables import table, tell

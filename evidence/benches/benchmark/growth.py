@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 from functools import partial
 
-from workspace import ROOT
-
+from .builds import ROOT
 from .processes import REFUSED, VERDICTS, Finished, run
 from .scaling import FACTOR, MOST_SECONDS, Input, Measured, Work, cost, factor, measure, print_growth
 from .settings import Settings

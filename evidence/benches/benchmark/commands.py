@@ -5,10 +5,8 @@ from __future__ import annotations
 import re
 import sys
 
-from workspace import ROOT
-
 from . import inputs
-from .builds import TARGET, build, build_measure
+from .builds import ROOT, TARGET, build, build_measure
 from .inputs import RUN
 from .processes import NOT_AS_EXPECTED, UNKNOWN, VERDICTS, run
 from .scaling import Work, measure, print_growth, print_slowest
@@ -139,7 +137,8 @@ def commands(settings: Settings) -> None:
 
 
 def searches(settings: Settings) -> None:
-    program = settings.searches or build(ROOT / "evidence/benches/harness", TARGET / "bench/searches", "searches")
+    folder = ROOT / "evidence/benches/harness"
+    program = settings.searches or build(folder, TARGET / "bench/searches", "searches", "bench")
     print_growth("Each search of a property test.", measure(RUST_SEARCHES, settings, program))
 
 

@@ -6,8 +6,7 @@ import json
 import shutil
 from dataclasses import replace
 
-from workspace import ROOT
-
+from .builds import ROOT
 from .growth import fault_lists, write_faults
 from .processes import VERDICTS
 from .scaling import Input

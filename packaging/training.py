@@ -1,4 +1,4 @@
-"""Records the profile with which `.ci/package` optimises the program.
+"""Records the profile with which `packaging/build` optimises the program.
 
 The compiler optimises for size what the training never runs. So the training covers every protocol and kind of work.
 """
@@ -17,9 +17,8 @@ import tempfile
 from pathlib import Path
 from typing import Iterator
 
-from workspace import ROOT
-
-# `.ci/bench` measures sweeps of these scenarios, and hunts in Raft. The training leaves them out.
+ROOT = Path(__file__).resolve().parent.parent
+# `evidence/benches/run` measures sweeps of these scenarios, and hunts in Raft. The training leaves them out.
 MEASURED = ["raft/chaos", "paxos/chaos"]
 HUNTED = ["multi-paxos", "paxos", "vr", "chain", "abd", "dynamo", "bft", "swim", "two-phase-commit"]
 EXPLORED = ["raft/small", "gossip/small", "byzantine/generals --set lies=any"]
