@@ -122,7 +122,10 @@ fn the_proposals_for_paxos_and_a_ring_are_accepted() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn the_proposals_for_every_name_are_accepted() {
-    assert_proposals_are_accepted("all-proposals", &Catalogue::builtin().base_names());
+    let catalogue = Catalogue::builtin();
+    let mut names = catalogue.base_names();
+    names.retain(|name| crate::is_in_sample(name, 15));
+    assert_proposals_are_accepted("all-proposals", &names);
 }
 
 #[test]

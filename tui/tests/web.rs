@@ -92,5 +92,5 @@ fn it_writes_the_files_but_not_over_others() {
     assert!(problem(".").contains("has other files"));
     assert!(problem("site").contains("the site itself"));
     fs::remove_file(folder.join("site/lab.wasm.gz")).unwrap();
-    assert!(problem("new").contains("`.ci/site site` builds it"));
+    assert!(problem("new").contains("`packaging/site site` builds it"));
 }

@@ -364,14 +364,8 @@ impl Read for Endless {
 
 #[test]
 fn a_large_file_is_read_as_a_stream() {
-    // This reads 20 MB. `cargo test -- --ignored` reads 200 MB, and a reader that kept its input would be as large.
-    stream(crate::size(500_000, 20_000_000));
-}
-
-#[test]
-#[ignore = "reads 200 MB of each kind"]
-fn a_very_large_file_is_read_as_a_stream() {
-    stream(200_000_000);
+    // A reader that kept its input would be as large as the file.
+    stream(crate::sample(500_000, 200_000_000));
 }
 
 fn stream(bytes: u64) {

@@ -30,16 +30,17 @@ mod stories;
 mod subjects;
 mod transactions;
 
-/// The number of random histories: the value of `ORRERY_CASES`, or else `usual`. The quick tests take an eighth of that.
+/// The number of random histories: an eighth of `all`, unless `ORRERY_ALL` is set or `ORRERY_CASES` gives the number.
 #[expect(clippy::disallowed_methods, reason = "how much to test is no part of a run")]
-fn cases<N: std::str::FromStr + From<u8> + std::ops::Div<Output = N>>(usual: N) -> N {
-    let usual = usual / N::from(size(8, 1));
+fn cases<N: std::str::FromStr + From<u8> + std::ops::Div<Output = N>>(all: N) -> N {
+    let usual = all / N::from(sample(8, 1));
     std::env::var("ORRERY_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(usual)
 }
 
-/// A test's size: `quick` for `cargo test`, and `full` for `cargo thorough`.
-fn size<T>(quick: T, full: T) -> T {
-    if cfg!(feature = "thorough") { full } else { quick }
+/// The size of a long test: `few`, or `all` if `ORRERY_ALL` is set.
+#[expect(clippy::disallowed_methods, reason = "how much to test is no part of a run")]
+fn sample<T>(few: T, all: T) -> T {
+    if std::env::var_os("ORRERY_ALL").is_some() { all } else { few }
 }
 
 /// Whether a history satisfies the definition of its rule, if only because nothing in it could be wrong.

@@ -122,12 +122,12 @@ fn a_few_values_written_again_and_again_are_explained_by_the_last_ones() {
     assert_eq!(shown(&one_by_one(&register::Model { initial: None }, operations)), 3);
 }
 
-/// A new state for each operation would take a gigabyte.
+/// At the full size, a new state for each operation would take a gigabyte.
 #[test]
 #[ignore = "needs an optimised build"]
 fn objects_may_be_large() {
     use container::{Input, Order, Output};
-    let count = 10_000u64;
+    let count = crate::sample(2_000_u64, 10_000);
     let adds = (0..count).map(|element| (set::Input::Add(element), Some(set::Output::Done)));
     let read = |from| (set::Input::Read, Some(set::Output::All((from..count).collect())));
     assert!(one_by_one(&set::Model::new(), adds.clone().chain([read(0)])).holds());

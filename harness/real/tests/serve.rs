@@ -95,11 +95,16 @@ fn start(node: u32, peers: &[SocketAddr], folder: &Path) -> mpsc::Receiver<Error
     error
 }
 
+/// A client that waits for its answer, also on a busy machine.
+fn patient_client(peers: &[SocketAddr]) -> Client {
+    Client::new(peers).waiting(Duration::from_secs(10), Duration::from_mins(5))
+}
+
 #[test]
 fn two_nodes_exchange_messages_and_a_client_gets_their_answer() {
     let (peers, folder) = ([listener(), listener()].map(|(_, address)| address), folder("pair"));
     let _errors = [1, 2].map(|node| start(node, &peers, &folder));
-    let mut client = Client::new(&peers[..1]);
+    let mut client = patient_client(&peers[..1]);
     assert_eq!(client.invoke(&2), Ok(Ending::Ok(json!(2))));
     assert_eq!(client.invoke(&3), Ok(Ending::Ok(json!(5))));
 }
@@ -108,14 +113,14 @@ fn two_nodes_exchange_messages_and_a_client_gets_their_answer() {
 fn a_record_that_does_not_read_back_ends_the_node_and_the_journal_keeps_the_others() {
     let (peers, folder) = ([listener().1], folder("lossy"));
     let error = start(1, &peers, &folder);
-    let mut client = Client::new(&peers);
+    let mut client = patient_client(&peers);
     assert_eq!(client.invoke(&7), Ok(Ending::Ok(json!(7))));
     let mut client = client.waiting(Duration::from_millis(100), Duration::from_millis(500));
     assert_eq!(client.invoke(&101), Ok(Ending::Unknown));
     assert!(error.recv().unwrap().to_string().contains("another record when it is read back"));
     let peers = [listener().1];
     let _error = start(1, &peers, &folder);
-    assert_eq!(Client::new(&peers).invoke(&1), Ok(Ending::Ok(json!(8))));
+    assert_eq!(patient_client(&peers).invoke(&1), Ok(Ending::Ok(json!(8))));
 }
 
 #[test]
@@ -133,5 +138,5 @@ fn a_node_drops_a_peer_that_sends_wrong_frames_and_dials_again() {
         socket.read_to_end(&mut received).unwrap();
         assert!(received.ends_with(b"null"));
     }
-    assert_eq!(Client::new(&peers[1..]).invoke(&4), Ok(Ending::Ok(json!(4))));
+    assert_eq!(patient_client(&peers[1..]).invoke(&4), Ok(Ending::Ok(json!(4))));
 }

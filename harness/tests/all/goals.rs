@@ -75,13 +75,15 @@ fn agents(cap: Duration, limit: Duration) -> PropertyTest<Agent> {
 
 /// The failure that the search of `.check()` finds, with a smaller budget.
 fn checked<N: Testable>(test: PropertyTest<N>) -> Option<String> {
-    let found = test.find_by_hunting(crate::size(8_000, 300_000)).unwrap();
+    let found = test.find_by_hunting(crate::size(8_000, crate::sample(40_000, 300_000))).unwrap();
     found.map(|finding| finding.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 /// The failure that `.run` finds.
 fn swept<N: Testable>(test: PropertyTest<N>) -> Option<String> {
-    test.find(0..crate::size(15, 400)).unwrap().map(|failing| failing.to_string())
+    test.find(0..crate::size(15, crate::sample(80, 400)))
+        .unwrap()
+        .map(|failing| failing.to_string())
 }
 
 #[test]

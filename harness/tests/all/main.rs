@@ -56,3 +56,14 @@ mod writebacks;
 fn size<T>(quick: T, full: T) -> T {
     if cfg!(feature = "thorough") { full } else { quick }
 }
+
+/// Whether the long tests have their full sizes, as at night.
+#[expect(clippy::disallowed_methods, reason = "it decides which runs are made, not what happens")]
+fn tests_all() -> bool {
+    std::env::var_os("ORRERY_ALL").is_some()
+}
+
+/// The size of a long test: `few`, or `all` if `ORRERY_ALL` is set.
+fn sample<T>(few: T, all: T) -> T {
+    if tests_all() { all } else { few }
+}

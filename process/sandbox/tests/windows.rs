@@ -1,4 +1,4 @@
-//! Real processes on Windows. They need Python. `.ci/wine` runs these tests on Linux.
+//! Real processes on Windows. They need Python. `packaging/wine` runs these tests on Linux.
 
 #![cfg(windows)]
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "processes are real")]

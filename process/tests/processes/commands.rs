@@ -200,7 +200,7 @@ fn a_hunt_finds_a_stale_promise_in_a_program_and_nothing_in_the_reference() {
     let hunt = |node, events| {
         format!("orrery hunt chaos.toml --bin 'python3 {node}' --events {events} --out found.toml")
     };
-    folder.run(&hunt("reference.py", 8_000), 3, &["nothing found"]);
+    folder.run(&hunt("reference.py", crate::sample(2_000, 8_000)), 3, &["nothing found"]);
     let any_ballot =
         r#"s/answer\["ballot"\] != question\["ballot"\]/(& and answer["type"] != "prepare_ok")/"#;
     folder.run(&format!("sed '{any_ballot}' reference.py > wrong.py"), 0, &[]);

@@ -223,12 +223,13 @@ fn write_store(folder: &Folder, workload: &str, clients: &str, rest: &str) {
 fn a_workload_without_stated_times_has_final_reads() {
     let folder = folder("default-times");
     let sweep = "orrery sweep s.toml --seeds 0..2";
-    for (workload, rest) in [
+    let workloads = [
         ("g-counter", ""),
         ("g-set", "parameters.settle = 30.5"),
         ("g-set", "stop_at = '45s'"),
         ("g-set", ""),
-    ] {
+    ];
+    for (workload, rest) in crate::sample(&workloads[3..], &workloads) {
         write_store(
             &folder,
             workload,

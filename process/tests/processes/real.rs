@@ -75,6 +75,12 @@ impl Drop for Process {
     }
 }
 
+/// Repeats a command of a client until it succeeds. A client gives up after 5 s, and on a busy machine an election can take longer.
+/// The limit on the tries only ends the test of a cluster that never answers.
+pub(crate) fn until_answered(command: &str) -> String {
+    format!("tries=0; until {command}; do tries=$((tries + 1)); [ $tries -lt 30 ] || break; done")
+}
+
 /// Runs `commands` while `orrery serve` runs with these options. All nodes have ended when it returns.
 #[track_caller]
 pub(crate) fn serving(folder: &Folder, options: &str, commands: &str, parts: &[&str]) {
@@ -87,14 +93,20 @@ pub(crate) fn serving(folder: &Folder, options: &str, commands: &str, parts: &[&
 fn the_demonstration_of_the_manual_keeps_a_value_and_merges() {
     let folder = Folder::python("demonstration");
     let shown = &blocks("test/real.md", "console")[1];
-    let typed: Vec<_> = shown.lines().filter_map(|line| line.strip_prefix("$ ")).collect();
+    let typed = shown.lines().filter_map(|line| line.strip_prefix("$ "));
+    let typed: Vec<_> = typed.chain(["orrery client load 100ms"]).map(until_answered).collect();
     // Any node can win the first election.
     let leader = "$(orrery client status | awk '/leader/ { print $3 }')";
-    let typed = typed.join("; ").replace("19935", leader) + "; orrery client load 100ms";
+    let typed = typed.join("; ").replace("19935", leader);
     let printed = ["no authentication", "Written", "Start it again", "blue", "a second"];
     let peers = addresses(3).1;
     serving(&folder, &format!("raft --nodes 3 {peers}"), &typed, &printed);
-    serving(&folder, &format!("raft {peers}"), "orrery client get colour", &["blue"]);
+    serving(
+        &folder,
+        &format!("raft {peers}"),
+        &until_answered("orrery client get colour"),
+        &["blue"],
+    );
     folder.run("orrery client status", 1, &["n3  down"]);
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)", "crash", "sync:"]);
     folder.run("orrery merge orrery-cluster --json --out away.orrery", 0, &["\"write_time\""]);
@@ -128,11 +140,10 @@ fn append_until(is_over: &AtomicBool, peers: &[SocketAddr], name: usize) -> Vec<
     acknowledged
 }
 
-/// `ORRERY_KILLS` is the number of times that each process is killed. `.ci/nightly` sets it to 100.
 #[test]
 #[ignore = "needs an optimised build"]
 fn no_acknowledged_write_is_lost_while_processes_are_killed() {
-    let kills: usize = std::env::var("ORRERY_KILLS").map_or(6, |text| text.parse().unwrap());
+    let kills = crate::sample(6, 100);
     let (folder, (peers, option)) = (Folder::python("kills"), addresses(3));
     serving(&folder, &format!("raft --set snapshot_after=25 {option}"), "true", &[]);
     let is_over = AtomicBool::new(false);
@@ -204,11 +215,15 @@ fn the_turns_of_a_served_program_do_not_stay_in_memory() {
 #[ignore = "needs an optimised build"]
 fn a_node_says_what_is_wrong_with_its_disk_and_loses_nothing() {
     let (folder, (peers, option)) = (Folder::python("disks"), addresses(1));
-    let (taken, options) = (TcpListener::bind(peers[0]), format!("raft --nodes 1 {option}"));
+    let taken = TcpListener::bind(peers[0]);
+    // Three requests below get no answer.
+    let options = format!("raft --nodes 1 --set clients.patience=1s {option}");
     folder.run(&format!("orrery serve {options} --set think=1ms"), 2, &["the port is taken"]);
     drop(taken);
     let put = |key| format!("orrery client put {key} $(printf %020000d 0)");
-    serving(&folder, &options, &format!("orrery client put a 1; {}", put("b")), &["Written"]);
+    let get = until_answered("orrery client get a");
+    let puts = [until_answered("orrery client put a 1"), until_answered(&put("b"))];
+    serving(&folder, &options, &puts.join("; "), &["Written"]);
     serving(&folder, "", "orrery serve --node n1", &["n1 is in use"]);
     serving(&folder, "", "orrery merge orrery-cluster", &["n1 is in use"]);
     folder.run("orrery client get a", 2, &["no node answers"]);
@@ -216,12 +231,12 @@ fn a_node_says_what_is_wrong_with_its_disk_and_loses_nothing() {
     // Files end at 30 KiB. The first value is too much for the journal, and the second one for the log of calls.
     for (more, file) in [("", "n1/journal. All"), ("$(printf %020000d 0)", ".jsonl. All")] {
         let limited = "trap '' XFSZ; ulimit -f 60; orrery serve --node n1";
-        let full = format!("({limited}) & orrery client get a; {}{more}; wait $!", put("a"));
+        let full = format!("({limited}) & {get}; {}{more}; wait $!", put("a"));
         folder.run(&full, 2, &["no space is left for", file, "unknown"]);
     }
     let journal = "orrery-cluster/n1/journal";
     folder.run(&format!("printf torn >> {journal}"), 0, &[]);
-    serving(&folder, "", "orrery client get a", &["bytes off the journal", r#"{"Value":"1"}"#]);
+    serving(&folder, "", &get, &["bytes off the journal", r#"{"Value":"1"}"#]);
     folder.run(&format!("sed s/Put/Pot/ {journal} > damaged; cp damaged {journal}"), 0, &[]);
     folder.run("orrery serve", 2, &["n1/journal: line", "is damaged"]);
     folder.run(&format!("cmp damaged {journal} && rm {journal}"), 0, &[]);
@@ -251,8 +266,8 @@ fn a_node_refuses_wrong_frames_and_goes_on() {
         assert!(answer.contains(expected), "{answer}");
     }
     let _second = Process::start(&folder, 2);
-    folder.run("orrery client put a 1", 0, &["Written"]);
-    folder.run("orrery client read a", 0, &[r#"{"Value":"1"}"#]);
+    folder.run(&until_answered("orrery client put a 1"), 0, &["Written"]);
+    folder.run(&until_answered("orrery client read a"), 0, &[r#"{"Value":"1"}"#]);
     folder.run(r#"orrery client '{"Read": {}}'"#, 2, &["expected one of `Put`"]);
 }
 

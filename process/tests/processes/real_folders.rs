@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::processes::real::{Process, addresses, serving};
+use crate::processes::real::{Process, addresses, serving, until_answered};
 use crate::processes::support::Folder;
 
 fn start<const N: usize>(folder: &Folder, nodes: [(&str, u32); N], options: &str) -> [Process; N] {
@@ -29,11 +29,13 @@ fn stays_down(folder: &Folder, (name, node): (&str, u32), reason: &str) {
 
 #[track_caller]
 fn reads(folder: &Folder, name: &str, value: &str) {
-    folder.run(&format!("orrery client get k --folder {name}"), 0, &[&format!("\"{value}\"")]);
+    let get = until_answered(&format!("orrery client get k --folder {name}"));
+    folder.run(&get, 0, &[&format!("\"{value}\"")]);
 }
 
 fn put(folder: &Folder, name: &str, value: &str) {
-    folder.run(&format!("orrery client put k {value} --folder {name}"), 0, &["Written"]);
+    let put = until_answered(&format!("orrery client put k {value} --folder {name}"));
+    folder.run(&put, 0, &["Written"]);
 }
 
 /// The clusters `a` and `b` that release 4f7eff06 wrote, both on the same free addresses. Each has its name as the value of `k`.
@@ -154,9 +156,10 @@ fn the_majority_of_a_released_folder_goes_on_without_a_node_that_is_behind() {
     folder.run("orrery merge a", 2, &["disk was lost, this run cannot be checked"]);
     folder.run("cp -R right a/n2; head -n 9 right/journal > a/n2/journal", 0, &[]);
     let printed = ["3 of the 4 changes", "2 of 3 nodes started, without n2", "\"a\""];
-    serving(&folder, "--folder a", "orrery client get k --folder a", &printed);
+    let get = until_answered("orrery client get k --folder a");
+    serving(&folder, "--folder a", &get, &printed);
     folder.run("cp right/journal a/n2", 0, &[]);
-    serving(&folder, "--folder a", "orrery client get k --folder a", &["n2 listens", "\"a\""]);
+    serving(&folder, "--folder a", &get, &["n2 listens", "\"a\""]);
     folder.run("orrery merge a", 0, &["linearizable (kv)"]);
 }
 

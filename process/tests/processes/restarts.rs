@@ -82,7 +82,7 @@ fn data_in_a_global_variable_is_lost_also_without_the_check_for_determinism() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn no_place_in_memory_survives_any_restart() {
-    for earlier in [0, 1, 3, 5] {
+    for earlier in crate::sample(vec![3], vec![0, 1, 3, 5]) {
         let folder = folder(&format!("restart-after-{earlier}"), earlier);
         for place in ["global", "class", "default", "module"] {
             folder.run(&run(place), 1, &["linearizability"]);

@@ -1,4 +1,4 @@
-//! A node in Go gives the same run whether it is compiled or interpreted. `.ci/runtimes` runs these tests.
+//! A node in Go gives the same run whether it is compiled or interpreted. `.ci/release runtimes` runs these tests.
 
 use crate::processes::support::Folder;
 

@@ -193,18 +193,20 @@ const HUNT: &str = "orrery hunt s.toml --events 100 --jobs 1 --out found.toml >h
 /// Requires that each way passes a correct node, or that none passes a useless one.
 fn cross(is_correct: bool) {
     let mut wrong = vec![];
-    // The quick tests cross the history and the refusing node with all ways.
-    for property in crate::size(&PROPERTIES[1..2], &PROPERTIES) {
+    for (row, property) in PROPERTIES.iter().enumerate() {
         let folder = prepare(property, if is_correct { "correct-nodes" } else { "useless-nodes" });
         let nodes =
             if is_correct { vec!["correct"] } else { [&NEVER_SERVING, property.notices].concat() };
         let is_upgrade = property.lines[1].starts_with("new_version");
-        for node in nodes.into_iter().take(crate::size(1, usize::MAX)) {
+        for (column, node) in nodes.into_iter().enumerate() {
             folder.write(
                 if is_upgrade { "new.py" } else { "node.py" },
                 &NODE.replace("BEHAVIOUR", node),
             );
-            for way in WAYS.iter().chain(property.ways) {
+            let ways = [&WAYS, property.ways].concat();
+            // The sample tries each node on each property in one way, and the ways take turns.
+            let sample = [ways[(row + column) % ways.len()]];
+            for way in crate::sample(&sample[..], &ways) {
                 // A file does not say whether its writes were meant to succeed. Its one read shows that they had no effect.
                 if *way == CHECK && node == "answering once" {
                     continue;
@@ -233,13 +235,13 @@ fn prepare(property: &Property, name: &str) -> Folder {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn no_useless_program_passes() {
     cross(false);
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_correct_program_passes() {
     cross(true);
 }

@@ -127,7 +127,7 @@ impl Trial<'_> {
 #[test]
 #[ignore = "needs an optimised build"]
 fn run_sweep_hunt_and_explore_agree() {
-    let most = if crate::tests_all() { usize::MAX } else { 1 };
+    let most = crate::sample(1, usize::MAX);
     let faults = [Faults::default(), Faults { drops: 1, duplicates: 1, crashes: 1 }];
     let (registry, mut contradictions) = (registry(), vec![]);
     let with_case =

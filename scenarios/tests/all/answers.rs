@@ -30,7 +30,8 @@ fn every_table_names_a_scenario_with_its_settings_and_statistics() {
 #[ignore = "needs an optimised build"]
 fn an_answer_agrees_and_that_of_another_row_does_not() {
     for (family, tables) in AnswerTable::builtin() {
-        for table in tables.iter().filter(|table| 1 < table.rows.len()) {
+        let with_rows = tables.iter().filter(|table| table.rows.len() > 1);
+        for table in with_rows.take(crate::sample(1, usize::MAX)) {
             // Runs of a thousand sites take long.
             let runs = table.runs.min(if family == "gossip" { 100 } else { 2_000 });
             let settings: Vec<&str> = table.settings(&table.rows[0]).collect();

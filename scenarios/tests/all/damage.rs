@@ -62,9 +62,10 @@ fn check_places(text: &str, errors: &ScenarioErrors) {
 #[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
 fn damaged_scenarios_are_refused_in_place() {
     let (registry, mut dice) = (registry(), Dice(1));
+    let times = crate::size(1, crate::sample(3, 20));
     let mut refused = 0;
     for scenario in Catalogue::builtin().list() {
-        for _ in 0..crate::size(1, 20) {
+        for _ in 0..times {
             let text = damage(scenario.text(), &mut dice);
             let case = Scenario::from_text("x.toml", &text)
                 .and_then(|s| s.case(&registry, None, &[], &[]));
@@ -74,5 +75,5 @@ fn damaged_scenarios_are_refused_in_place() {
             }
         }
     }
-    assert!(refused > crate::size(50, 1_000), "only {refused} were refused");
+    assert!(refused > 50 * times, "only {refused} were refused");
 }

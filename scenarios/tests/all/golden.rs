@@ -87,7 +87,6 @@ fn every_golden_line_names_a_scenario_or_its_part() {
 
 /// The quick part of the next test. It never writes the file.
 #[test]
-#[cfg(not(feature = "thorough"))]
 fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
     let mut all: Vec<Golden> = Golden::all().collect();
     all.sort_by_key(events_of);

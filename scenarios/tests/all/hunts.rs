@@ -181,6 +181,9 @@ fn until_each_scenario_has_run(coverage: &Coverage) -> ControlFlow<()> {
 #[ignore = "needs an optimised build"]
 fn a_hunt_judges_every_goal_of_its_scenarios_before_its_first_campaign() {
     for subject in registry().all().filter(|subject| !subject.runs_programs()) {
+        if !crate::is_in_sample(subject.name(), 10) {
+            continue;
+        }
         let worlds = worlds_of(subject.name());
         let coverage =
             survey(&worlds, |search| search.events(10_000_000), &mut until_each_scenario_has_run);

@@ -51,8 +51,13 @@ fn stories(scenario: &Scenario) -> String {
 #[test]
 #[ignore = "needs an optimised build"]
 fn every_offered_value_tells_the_story_that_was_reviewed() {
+    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+    let must_update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut all = vec![];
     for scenario in Catalogue::builtin().list() {
+        if !must_update && !crate::is_in_sample(scenario.name(), 6) {
+            continue;
+        }
         // The story of free play is the user's.
         let is_offered = !scenario.settings(&[]).is_empty() && scenario.play(&[]).is_none();
         if is_offered && !case(scenario.name(), &[]).narration.is_empty() {
@@ -61,16 +66,17 @@ fn every_offered_value_tells_the_story_that_was_reviewed() {
     }
     let current = all.join("\n");
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/offered.txt");
-    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+    if must_update {
         std::fs::write(&file, &current).unwrap();
     }
     let reviewed = std::fs::read_to_string(file).unwrap();
     let how = "run `UPDATE_GOLDEN=1 cargo thorough --test all offered`, and check that each new sentence is true";
-    for (now, before) in current.split("\n\n").zip(reviewed.split("\n\n")) {
-        assert_eq!(now, before, "{how}");
+    for story in &all {
+        assert!(reviewed.contains(story), "{how}\n{story}");
     }
-    assert_eq!(current.len(), reviewed.len(), "{how}");
+    if crate::tests_all() {
+        assert_eq!(current.len(), reviewed.len(), "{how}");
+    }
 }
 
 /// The figure of the smallest terminal after an event, without chart and narration.
@@ -99,7 +105,7 @@ fn look_different(one: &Case, other: &Case) -> bool {
 fn a_picture_differs_with_its_mechanism_on_and_off() {
     let mut alike = vec![];
     for scenario in Catalogue::builtin().list() {
-        if scenario.play(&[]).is_some() {
+        if scenario.play(&[]).is_some() || !crate::is_in_sample(scenario.name(), 6) {
             continue;
         }
         for setting in scenario.settings(&[]) {

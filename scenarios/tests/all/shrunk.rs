@@ -66,7 +66,7 @@ fn expect_fair_runs(knowledge: Knowledge) {
             continue;
         }
         let subject = registry.get(&case.protocol).unwrap();
-        let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
+        let events = crate::sample(100_000, 2_000_000);
         let runs = (events / report.events).clamp(12, orrery_search::shrink::RUNS);
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
         let small = shrink_with(subject, case, &options, knowledge, &|| false)

@@ -98,14 +98,18 @@ fn prepare(mistake: Mistake) -> Folder {
 #[test]
 #[ignore = "needs an optimised build"]
 fn each_command_tells_and_saves_each_mistake() {
-    for mistake in MISTAKES {
+    for (row, mistake) in MISTAKES.into_iter().enumerate() {
         let folder = prepare(mistake);
         let install = |code: &str| {
             folder.write("node.py", code);
             folder.write("work/node.py", code);
         };
         let wrong = NODE.replace("MISTAKE", &format!("{mistake:?}"));
-        for (way, code, file) in WAYS {
+        for (column, (way, code, file)) in WAYS.into_iter().enumerate() {
+            // The sample gives each way one of the mistakes.
+            if !crate::tests_all() && column % MISTAKES.len() != row {
+                continue;
+            }
             install(&wrong);
             let text = folder.run(way, code, &["| reading"]);
             check(way, mistake, &text);

@@ -398,7 +398,7 @@ fn every_link_leads_somewhere() {
 
 /// The folders at the top of the repository.
 const FOLDERS: &str = ".cargo .ci .github check course docs evidence examples explore harness \
-    process protocols scenarios sim tui";
+    packaging process protocols scenarios sim tui";
 
 /// These only look like paths of the repository: a pattern, an installed folder and a reader's file.
 const NOT_PATHS: [&str; 3] =

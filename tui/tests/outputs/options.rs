@@ -79,6 +79,9 @@ fn with_inputs() -> Folder {
 fn no_output_replaces_an_input_and_a_write_that_fails_changes_nothing() {
     let folder = with_inputs();
     for (number, option) in output_options(&orrery_cli::grammar(), "").iter().enumerate() {
+        if !crate::is_in_sample(option, 3) {
+            continue;
+        }
         let (_, command, input) = TRIALS.iter().find(|trial| trial.0 == option).expect(option);
         let command = format!("{command} {}", option.rsplit(' ').next().unwrap());
         let before = contents(&folder.current);

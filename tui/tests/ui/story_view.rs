@@ -66,6 +66,9 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
     let mut presses = 0;
     let mut defects = vec![];
     for scenario in Catalogue::builtin().list() {
+        if !crate::is_in_sample(scenario.name(), 12) {
+            continue;
+        }
         let case = scenario.case(&registry, None, &[], &[]);
         // Programs need an interpreter.
         if case.is_ok_and(|case| !case.narration.is_empty() && case.protocol != "process") {
@@ -74,7 +77,8 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
             defects.extend(wrong);
         }
     }
-    assert!(presses > 1_000 && defects.is_empty(), "{presses} presses: {defects:#?}");
+    let least = crate::sample(50, 1_000);
+    assert!(presses > least && defects.is_empty(), "{presses} presses: {defects:#?}");
 }
 
 #[test]

@@ -287,7 +287,7 @@ fn the_pictures_of_all_names_agree_with_their_events() {
     let registry = registry();
     let mut checked = 0;
     let mut defects = vec![];
-    for scenario in Catalogue::builtin().list() {
+    for scenario in Catalogue::builtin().list().filter(|it| crate::is_in_sample(it.name(), 20)) {
         let case = scenario.case(&registry, None, &[], &[]);
         // Programs need an interpreter.
         if !case.is_ok_and(|case| case.protocol != "process") {
@@ -296,11 +296,12 @@ fn the_pictures_of_all_names_agree_with_their_events() {
         checked += 1;
         let mut model = opened(scenario.name(), &[], &[]);
         model.choose_first_view(None);
-        if let Err(defect) = check_run(&mut model, crate::size(3, 10)) {
+        if let Err(defect) = check_run(&mut model, crate::sample(3, 10)) {
             defects.push(format!("{}, {defect}", scenario.name()));
         }
     }
-    assert!(checked > 300 && defects.is_empty(), "{checked} names:\n{}", defects.join("\n"));
+    let least = crate::sample(10, 300);
+    assert!(checked > least && defects.is_empty(), "{checked} names:\n{}", defects.join("\n"));
 }
 
 #[test]

@@ -17,8 +17,8 @@ fn class_with_two_requirements(time_limit: &str) -> Class {
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_slow_submission_ends_at_the_time_limit() {
-    let class = class_with_two_requirements("10s");
-    class.submit("ada", "import time; time.sleep(0 if self.config else 11)");
+    let class = class_with_two_requirements("5s");
+    class.submit("ada", "import time; time.sleep(0 if self.config else 6)");
     assert_has(&class.grade(), "raise `time_limit`");
     class.assert_nothing_for("ada", "time limit of the whole submission");
     let rows = class.read("marks/requirements.csv");
@@ -26,7 +26,7 @@ fn a_slow_submission_ends_at_the_time_limit() {
     assert_has(&class.grade(), "with saved results: 1");
 
     class.append("mini/tests/echo.toml", "verify = false");
-    class.shell("sed -i.old 's/\"10s\"/\"5min\"/' course.toml; orrery grade in");
+    class.shell("sed -i.old 's/\"5s\"/\"5min\"/' course.toml; orrery grade in");
     assert_has(&class.read("marks/marks.csv"), "ada,20,100");
 }
 

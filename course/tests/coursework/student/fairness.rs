@@ -25,10 +25,11 @@ fn each_built_in_assignment_with_several_requirements_has_stages() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn stages_earn_their_points() {
-    let mut script = Command::new(format!("{ROOT}/.ci/assignments"));
-    script.args(["--stages", env!("CARGO_BIN_EXE_orrery"), "echo", "commit", "paxos", "raft"]);
+    let mut script = Command::new(format!("{ROOT}/course/tests/assignments"));
+    script.args(["--stages", env!("CARGO_BIN_EXE_orrery")]);
+    script.args(crate::sample(vec!["echo"], vec!["echo", "commit", "paxos", "raft"]));
     let output = script.env("PATH", &*crate::python::PATH).output().unwrap();
-    assert_code(&output, 0, ".ci/assignments --stages");
+    assert_code(&output, 0, "course/tests/assignments --stages");
 }
 
 /// A working folder of `raft` with the second reference and its mistakes.
@@ -50,12 +51,13 @@ fn plant(desk: &Desk, mistake: &str) {
 #[ignore = "needs an optimised build"]
 fn mistakes_that_need_another_script_in_the_second_raft_lose_points() {
     let desk = second_raft();
-    for (mistake, requirement) in [
+    let mistakes = [
         ("commits-unchecked-entries", "conflicts"),
         ("saves-vote-only-with-term", "durable-votes"),
         ("checks-term-of-one-follower", "figure-8"),
         ("keeps-match-index", "figure-8"),
-    ] {
+    ];
+    for (mistake, requirement) in crate::sample(&mistakes[..1], &mistakes) {
         plant(&desk, mistake);
         assert_eq!(desk.failing(requirement)["points"], 0, "{mistake}");
     }

@@ -25,8 +25,7 @@ struct Config {
 /// `sample` is the pace that is always tried.
 #[expect(clippy::print_stdout, reason = "the nightly job reports these counts")]
 fn check_row<N: Testable>(test: fn(bool, Pace) -> PropertyTest<N>, rule: &str, sample: Pace) {
-    #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-    let is_whole = std::env::var_os("ORRERY_ALL").is_some();
+    let is_whole = crate::tests_all();
     for pace in Pace::ALL.into_iter().filter(|pace| is_whole || *pace == sample) {
         let seeds = if is_whole { 3 } else { 1 };
         let mut finds = 0;

@@ -184,7 +184,7 @@ fn searches_find_what_follows_a_script() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn proptest_shrinks_a_stale_read_to_few_steps() {
-    for seed in 0..crate::size(1, 20) {
+    for seed in 0..crate::sample(2, 20) {
         let config = proptest::test_runner::Config::with_cases(1_000);
         let config = proptest::test_runner::Config { failure_persistence: None, ..config };
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);

@@ -18,7 +18,9 @@ type Search = fn(Test) -> Result<bool, CaseError>;
 
 const SEARCHES: [(&str, Search); 3] = [
     ("run", |test| Ok(test.find(0..16)?.is_some())),
-    ("hunt", |test| Ok(test.find_by_hunting(crate::size(1_500, 20_000))?.is_some())),
+    ("hunt", |test| {
+        Ok(test.find_by_hunting(crate::size(1_500, crate::sample(4_000, 20_000)))?.is_some())
+    }),
     ("explore", |test| Ok(test.find_by_exploring(Bounds::new())?.is_some())),
 ];
 

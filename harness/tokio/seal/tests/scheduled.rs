@@ -236,7 +236,7 @@ fn a_mapped_file_is_refused() {
 }
 
 #[test]
-#[ignore = "it needs counted blocks, as in `.ci/tokio all`"]
+#[ignore = "it needs counted blocks, as in `harness/tokio/check all`"]
 fn counted_blocks_preempt_a_thread_that_spins() {
     assert!(option_env!("COUNT_BLOCKS").is_some(), "without counted blocks it would hang");
     assert_eq!(seconds("spin"), [Some(0); 3]);

@@ -18,13 +18,8 @@ const PACES: [&str; 4] = ["pace=1", "pace=15", "pace=1000", "pace=15 --set ticks
 /// A hunt in Python makes about so many events in a minute on one core.
 const EVENTS: u64 = 300_000;
 
-#[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
-fn is_whole() -> bool {
-    std::env::var_os("ORRERY_ALL").is_some()
-}
-
 fn seeds() -> std::ops::Range<u64> {
-    1..if is_whole() { 4 } else { 2 }
+    1..if crate::tests_all() { 4 } else { 2 }
 }
 
 #[test]
@@ -34,7 +29,7 @@ fn a_hunt_finds_the_mistakes_of_python_nodes() {
     folder.run("cp \"$ROOT\"/process/libraries/python/orrery.py .", 0, &[]);
     for (name, rule, _) in MISTAKES {
         for pace in PACES {
-            if !is_whole() && (name, pace) != ("lock_without_fencing", "pace=1000") {
+            if !crate::tests_all() && (name, pace) != ("lock_without_fencing", "pace=1000") {
                 continue;
             }
             let hunt = format!("orrery hunt {name}.toml --set {pace}");
@@ -47,7 +42,7 @@ fn a_hunt_finds_the_mistakes_of_python_nodes() {
                     &[rule],
                 );
             }
-            let events = if is_whole() { EVENTS } else { 5_000 };
+            let events = if crate::tests_all() { EVENTS } else { 5_000 };
             folder.run(&format!("{hunt} --events {events}"), 3, &["nothing found"]);
         }
     }
@@ -58,7 +53,7 @@ fn a_hunt_finds_the_mistakes_of_python_nodes() {
 fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
     let folder = Folder::new("classic-machines", &format!("{FOLDER}/machines"));
     for (name, _, rule) in MISTAKES {
-        if !is_whole() && name != "retry_without_key" {
+        if !crate::tests_all() && name != "retry_without_key" {
             continue;
         }
         let sweep = format!("orrery sweep {name}.toml --set verify=false --stop-at-failure");
@@ -75,7 +70,11 @@ fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
                 &[rule],
             );
         }
-        folder.run(&format!("{sweep} --seeds 0..{}", if is_whole() { 20 } else { 2 }), 0, &[]);
+        folder.run(
+            &format!("{sweep} --seeds 0..{}", if crate::tests_all() { 20 } else { 2 }),
+            0,
+            &[],
+        );
     }
 }
 

@@ -60,7 +60,7 @@ fn a_replay_takes_its_random_faults_from_the_recording_and_not_from_the_swarm() 
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_recording_holds_the_swarm_of_every_built_in_scenario() {
-    for scenario in Catalogue::builtin().list() {
+    for scenario in Catalogue::builtin().list().filter(|it| crate::is_in_sample(it.name(), 8)) {
         assert_swarm_is_recorded(&scenario, &[]);
     }
 }

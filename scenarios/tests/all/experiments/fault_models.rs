@@ -50,7 +50,8 @@ fn try_faults(name: &str, settings: &[&str], seed: u64) -> Option<(Verdict, bool
 fn no_name_fails_under_extreme_faults_within_its_model() {
     let mut false_alarms = vec![];
     let mut within = 0;
-    for name in Catalogue::builtin().base_names() {
+    let catalogue = Catalogue::builtin();
+    for name in catalogue.base_names().into_iter().filter(|name| crate::is_in_sample(name, 15)) {
         for (seed, faults) in (1..).zip(extreme_faults(&case(name, &[]))) {
             let settings: Vec<&str> = faults.iter().map(String::as_str).collect();
             let Some((verdict, true)) = try_faults(name, &settings, seed) else { continue };
@@ -61,7 +62,7 @@ fn no_name_fails_under_extreme_faults_within_its_model() {
         }
     }
     assert!(false_alarms.is_empty(), "{}", false_alarms.join("\n"));
-    assert!(within > 3_000, "only {within} runs were within a model");
+    assert!(within > crate::sample(150, 3_000), "only {within} runs were within a model");
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn a_short_file_changes_its_base_key_by_key() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_hunt_keeps_the_algorithm_of_its_name_and_has_the_faults_of_its_sweep() {
-    for name in names() {
+    for name in names().into_iter().filter(|name| crate::is_in_sample(name, 10)) {
         let (base, swept) = (case(&name, &[]), case(&name, &["random_faults=true"]));
         assert_eq!(algorithm(&swept), algorithm(&base), "{name}");
         let worlds =

@@ -33,7 +33,9 @@ fn a_swarm_that_names_no_fault_draws_those_of_the_model() {
 #[ignore = "needs an optimised build"]
 fn an_empty_swarm_finds_a_planted_bug_and_passes_its_twin() {
     let correct = case_of("protocol = 'raft'\nswarm = {}").unwrap();
-    assert!(reports(&correct, 100).all(|report| report.verdict != Verdict::Fail));
+    assert!(
+        reports(&correct, crate::sample(10, 100)).all(|report| report.verdict != Verdict::Fail)
+    );
     let wrong = Case { bugs: vec!["R8".into()], ..correct };
     assert!(reports(&wrong, 100).any(|report| report.verdict == Verdict::Fail));
 }

@@ -48,8 +48,10 @@ impl Sweep {
 #[ignore = "needs an optimised build"]
 fn nothing_goes_wrong_under_faults() {
     let mut problems = vec![];
-    for sweep in read::<Sweep>("sweeps.toml").values().flatten() {
-        let runs = if crate::tests_all() { 10 * sweep.runs } else { sweep.runs };
+    let by_protocol = read::<Sweep>("sweeps.toml");
+    let most = crate::sample(1, usize::MAX);
+    for sweep in by_protocol.values().flat_map(|sweeps| sweeps.iter().take(most)) {
+        let runs = crate::sample(sweep.runs, 10 * sweep.runs);
         let cases = sweep.cases().take_while(|case| case.seed < runs);
         let reports: Vec<Report> = cases.map(|case| start(&case, false).finish()).collect();
         for Report { verdict, token, seed, violation, .. } in &reports {
@@ -72,7 +74,7 @@ fn nothing_goes_wrong_under_faults() {
 #[ignore = "needs an optimised build"]
 fn random_faults_make_a_bug_violate_only_invariants_that_it_lists() {
     // The search for each bug ends after so many violations, or runs.
-    let (violations, runs) = (if crate::tests_all() { 10 } else { 1 }, 200);
+    let (violations, runs) = (crate::sample(1, 10), 200);
     let (registry, mut problems) = (registry(), vec![]);
     for (protocol, sweeps) in read::<Sweep>("sweeps.toml") {
         let bugs = registry.get(&protocol).expect(&protocol).bugs();

@@ -70,7 +70,6 @@ fn an_unsynced_rename_loses_a_snapshot() {
 }
 
 #[test]
-#[ignore = "it takes nine runs in processes"]
 fn an_early_read_is_stale() {
     assert!(first_violation(Use::EarlyRead).starts_with("linearizab"));
 }

@@ -93,7 +93,6 @@ fn finds_two_leaders_after_two_changes() {
 }
 
 #[test]
-#[ignore = "slow; the next test finds the same bug sooner"]
 fn finds_a_stale_read_at_a_removed_leader() {
     let config = without(&[Guard::ReadAtRemovedLeader, Guard::LeaderOfTwoLeaves]);
     let test = with_requests(safety(2, config), [Remove(ANY)]);
@@ -107,7 +106,6 @@ fn finds_a_read_that_a_removed_leader_confirms() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn finds_a_read_that_an_old_probe_confirms() {
     let test = rules(safety(3, without(&[Guard::OldProbe])));
     assert_found(test, "a majority confirms each read");

@@ -283,7 +283,7 @@ fn draw(name: &str, runner: &mut TestRunner) -> Case {
 fn each_statement_of_a_report_is_true() {
     for name in NAMES {
         let mut runner = TestRunner::deterministic();
-        for _ in 0..crate::size(1, 50) {
+        for _ in 0..crate::size(1, crate::sample(5, 50)) {
             let case = draw(name, &mut runner);
             if let Err(error) = check(&case) {
                 panic!("orrery replay {}\n{error}", case.token);

@@ -239,7 +239,8 @@ fn hops(run: &Run) -> Vec<String> {
 fn the_numbers_of_a_result_are_those_of_the_run() {
     for (name, expectation) in EXPECTATIONS {
         let mut runner = TestRunner::deterministic();
-        let drawn = (0..crate::size(2, 30) * seed_count()).map(|_| draw(name, &mut runner));
+        let drawn = (0..crate::size(2, crate::sample(4, 30)) * seed_count())
+            .map(|_| draw(name, &mut runner));
         for case in [case(name, &["duration=3s", "latency=1ms..200ms"])].into_iter().chain(drawn) {
             let result = result(&case);
             for phrase in expectation(&Run::of(&case)) {
@@ -331,7 +332,7 @@ fn the_first_scenarios_print_no_rust_value() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn no_scenario_prints_a_rust_value() {
-    for name in Catalogue::builtin().names() {
+    for name in Catalogue::builtin().names().filter(|name| crate::is_in_sample(name, 10)) {
         assert_has_no_rust_value(name);
     }
 }
