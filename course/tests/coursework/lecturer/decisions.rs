@@ -87,6 +87,7 @@ fn a_file_inside_a_download_gives_times_but_no_marks() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_last_export_gives_way_and_an_earlier_one_is_asked_about() {
     let class = Class::with_due_date();
     class.upload("ashann_11_900_node.py");

@@ -21,6 +21,7 @@ fn a_course_gets_the_same_tests_with_any_edition_or_none() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_working_folder_has_the_tests_of_this_release() {
     let class = Class::empty();
     assert_has(&class.shell("orrery assignment start paxos --edition 1"), NOTE);

@@ -61,6 +61,7 @@ fn a_download_of_canvas_becomes_its_gradebook() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_download_of_moodle_has_the_times_of_its_worksheet() {
     let (class, [right, _, archive]) = (Class::new("hidden_factor = 0\nlate_cost = 10"), work());
     class.append("course.toml", DUE);

@@ -88,6 +88,7 @@ fn a_check_finds_a_rule_that_is_wrong_for_shrunk_runs() {
 fn a_check_names_the_cheat_that_earns_all_points() {
     const COMMAND: &str = "new assignment mine --check --sample 0";
     let desk = Desk::with_template();
+    desk.shorten_template("mine");
     desk.says(COMMAND, 0, "no sync           fails `restarts`");
     desk.edit(MANIFEST, "rejects = [\"never-syncs\"]", "");
     desk.edit(MANIFEST, "outage = ", "# outage = ");
@@ -111,6 +112,7 @@ fn a_check_names_the_cheat_that_earns_all_points() {
 #[ignore = "needs an optimised build"]
 fn a_check_finds_a_rule_that_fails_an_empty_run() {
     let desk = Desk::with_template();
+    desk.shorten_template("mine");
     let replies = "    replies = run.select(\"ok\")\n";
     let demand = "    if not replies:\n        raise Violation(\"no ticket at all\")\n";
     desk.edit("mine/tests/check.py", replies, &format!("{replies}{demand}"));
@@ -150,6 +152,7 @@ fn the_corners_of_the_template_stay_as_they_are() {
 fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
     const COMMAND: &str = "new assignment mine --mutants";
     let desk = Desk::with_template();
+    desk.shorten_template("mine");
     desk.edit("mine/solutions/reference.py", "self.sync()", "self.sync()\n        self.note('é')");
     let excuse = |name: &str| {
         let text = format!("[[harmless]]\nwhy = 'No rule reads it.'\nmutants = [\"{name}\"]");

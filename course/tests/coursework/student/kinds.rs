@@ -49,6 +49,7 @@ fn a_node_that_reaches_a_limit_is_tried_once() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_budget_measures_the_same_after_another_requirement_with_its_scenario() {
     let failure = |set: &str| {
         let desk = Desk::with_template();
@@ -94,6 +95,7 @@ fn crash_points_find_a_missing_sync() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn an_exploration_finds_what_no_run_does() {
     let keys = "kind = 'safety'\nexplore = { crashes = 1, depth = 5 }";
     let desk = tickets(keys, "self.last = ", "assert not journal; self.last = ");

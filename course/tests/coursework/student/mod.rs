@@ -47,6 +47,17 @@ impl Desk {
         desk
     }
 
+    /// Gives the copy of the author's template in `folder` fewer runs, unless the tests have their full sizes.
+    /// A check makes each run for the reference, and for each wrong solution, cheat and mutant.
+    fn shorten_template(&self, folder: &str) {
+        if !crate::tests_all() {
+            let manifest = format!("{folder}/assignment.toml");
+            self.edit(&manifest, "seeds = 3", "seeds = 1");
+            self.edit(&manifest, "seeds = 10", "seeds = 4");
+            self.edit(&manifest, "count = 4, short = 12", "count = 1, short = 1");
+        }
+    }
+
     fn command(&self, arguments: &str) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
         command.args(arguments.split_whitespace()).current_dir(&self.current);

@@ -15,6 +15,9 @@ fn follow(page: &str) {
                         Some(("orrery", arguments)) => printed = desk.run(arguments, code),
                         _ => panic!("this test cannot run `{line}`"),
                     }
+                    if line == "orrery new assignment tickets" {
+                        desk.shorten_template("tickets");
+                    }
                 }
             }
             ("diff", lines) => {

@@ -26,6 +26,7 @@ run(Mine)";
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_request_carries_a_value_from_the_latest_reply_to_its_client() {
     const SCENARIO: &str = "format = 1
 title = 'Locks'

@@ -74,6 +74,7 @@ fn results_depend_neither_on_jobs_nor_on_folders() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn usual_slips_are_named_and_cost_no_hint() {
     let desk = Desk::new().start("raft");
     let start = "    def on_start(self, journal: list) -> None:";
