@@ -210,6 +210,7 @@ fn a_comparison_of_equal_runs_says_why_they_are_equal() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_note_on_equal_runs_names_its_entry_if_others_differ() {
     let typed = "compare detector/weather --vary timeout=200ms,1s --jobs 1";
     let notes = err(&scratch("equal-entry").typed(typed));

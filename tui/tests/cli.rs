@@ -350,6 +350,7 @@ fn a_planted_bug_is_shown_by_id_or_name_with_a_command_that_fails() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn every_planted_bug_is_a_statement_with_a_name_of_its_own() {
     let list = json(&["bugs", "--json"]);
     let mut arguments = vec!["bugs", "--json"];

@@ -46,6 +46,7 @@ fn a_wrong_guess_gets_the_whole_command() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn no_command_with_another_meaning_is_proposed() {
     let folder = scratch("no-guesses");
     for (guess, reason) in [

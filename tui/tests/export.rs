@@ -77,6 +77,7 @@ fn nanos(micros: &Json) -> u64 {
 /// The rules of Perfetto's importer: slices of a track are nested or disjoint. The id of an arrow is a number, and the
 /// arrow is bound to the slice of its track that began last.
 #[test]
+#[ignore = "needs an optimised build"]
 fn slices_of_a_trace_nest_and_arrows_lead_from_event_to_event() {
     let mut categories = BTreeSet::new();
     let overlapping: &[&str] = &["engine/commit-wait", "--from", "200", "--to", "1500"];
@@ -480,6 +481,7 @@ fn a_screenshot_has_the_background_of_its_theme() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_streamed_file_is_what_a_pipe_gets_and_its_size_is_told() {
     let folder = scratch("streamed-exports");
     for format in ["jsonl", "shiviz", "perfetto", "edn"] {

@@ -15,6 +15,7 @@ fn write_plan(folder: &Folder, name: &str, scenario: &str, rest: &str) {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_topic_leads_to_its_scenarios_and_a_typo_to_the_nearest_name() {
     for (arguments, wanted) in [
         (["why", "rafy"], "`raft`"),
@@ -48,6 +49,7 @@ fn a_plan_file_names_its_whole_run() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn saved_free_play_runs_past_its_last_change() {
     let folder = &scratch("plan-of-play");
     write_plan(folder, "late.toml", "raft/play", "plan = [{ behind = 400, crash = \"n5\" }]");

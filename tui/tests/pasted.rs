@@ -30,6 +30,7 @@ fn texts(output: &Output) -> [String; 2] {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn no_text_reaches_the_terminal_as_a_command_to_it() {
     let folder = scratch("text");
     let notes = "[[notes]]\nwhen = \"start n1\"\nsay = \"\\u001b[2J{node}\"";

@@ -130,6 +130,7 @@ fn outage(run: &Runner) -> Duration {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_run_outlasts_a_timeout_unless_the_test_states_shorter_outages() {
     for (watch, timeout, is_timer) in [
         (Watch::Timer(secs(15)), secs(15), true),

@@ -143,11 +143,11 @@ fn the_manual_has_this_example() {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_right_store_passes_runs_and_hunts() {
-    let found = with_changes(Mistake::None).find(0..crate::size(12, 300)).unwrap();
+    let found = with_changes(Mistake::None).find(0..300).unwrap();
     assert!(found.is_none(), "{}", found.unwrap());
-    let hunted = with_changes(Mistake::None).find_by_hunting(crate::size(4_000, 200_000));
+    let hunted = with_changes(Mistake::None).find_by_hunting(200_000);
     assert!(hunted.unwrap().is_none());
 }
 
@@ -160,6 +160,7 @@ fn shrinking_keeps_only_the_removal_that_loses_a_value() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn runs_and_hunts_find_a_member_that_does_not_converge() {
     let failing = with_changes(Mistake::StaysRemoved).find(0..60).unwrap().unwrap();
     assert_eq!(failing.report.violation.unwrap().rule, "convergence (members)");

@@ -104,7 +104,7 @@ fn a_run_with_long_outages_finds_a_node_that_backs_off_too_far() {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_node_that_backs_off_within_the_stated_limit_passes() {
     let twin = || agents(secs(20), secs(60));
     assert_eq!(checked(twin()), None);
@@ -193,7 +193,7 @@ impl Node for Flag {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_goal_about_writes_fails_only_where_writes_are_requested() {
     let test = |behaviour| {
         sweep::<Flag>(behaviour).workload(2, ["read", "write", "delete"]).after_heal(

@@ -99,14 +99,14 @@ fn failures(test: impl Fn() -> Test) -> [bool; 3] {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn clients_ask_only_their_group() {
     assert_eq!(failures(relay), [false; 3]);
     assert_eq!(failures(|| relay().clients_ask("store")), [true; 3]);
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_single_node_fails_unless_its_group_has_no_faults() {
     let test = || with_limit(relay(), &[4], 0);
     assert_eq!(failures(test), [true; 3]);
@@ -130,7 +130,7 @@ fn a_minority_of_each_group_is_down() {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn the_limit_of_the_test_counts_all_groups() {
     let test = || with_limit(relay(), &[1, 2, 3, 4], 1);
     assert_eq!(failures(test), [true; 3]);

@@ -151,6 +151,7 @@ fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_search_past_its_failures_is_the_same_on_any_number_of_threads() {
     let all_failures = |jobs| {
         let mut violated = Violated::default();

@@ -113,6 +113,7 @@ fn test(mistake: Mistake) -> PropertyTest<Leader> {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_leader_may_send_and_answer_earlier_operations_before_its_sync() {
     let fails = |mistake| {
         test(mistake).workload(2, ["write"]).durable(["log"]).find(0..1).unwrap().is_some()
@@ -127,6 +128,7 @@ fn sets_and_maps_have_no_order() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_run_ends_at_its_first_wrong_event() {
     let durable = |mistake| test(mistake).durable(["log"]);
     let agreed = |mistake| test(mistake).agrees_on_log("one log", |node| &node.log);

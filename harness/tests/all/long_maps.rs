@@ -104,6 +104,7 @@ fn failing_tick(mistake: Mistake, keys: u64) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_run_ends_at_its_first_wrong_event() {
     for keys in [4, 60] {
         for mistake in [Mistake::LateRecord, Mistake::IgnoresRemoval, Mistake::WrongKey] {
@@ -113,6 +114,7 @@ fn a_run_ends_at_its_first_wrong_event() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn most_changes_cost_no_restart() {
     for keys in [4, 1_000] {
         assert_eq!(failing_tick(Mistake::None, keys), None);

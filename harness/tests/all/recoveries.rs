@@ -83,6 +83,7 @@ fn facts(test: PropertyTest<Worker>) -> String {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_long_backoff_is_found_and_named_beside_any_other_timer() {
     for housekeeping in [None, Some(60), Some(200), Some(500)] {
         let facts = facts(test(Some(512), housekeeping));

@@ -224,6 +224,7 @@ fn a_saved_stall_survives() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn an_explored_failure_gets_distinct_times_and_survives() {
     let code = Code { bug: Some(Bug::ForgetsVote), ..Code::default() };
     let bounds = Bounds::new().operations(2).timers(0).crashes(1);

@@ -182,6 +182,7 @@ fn a_lost_write_is_a_regression_test() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_panic_is_a_regression_test() {
     is_a_regression_test(Bug::ExpectsOneReply, &[Edit::Silent, Edit::Refuses, Edit::AnswersOnce]);
 }

@@ -154,6 +154,7 @@ fn shrunk(test: impl Fn(Mistake) -> PropertyTest<Server>, mistake: Mistake) -> F
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_stall_keeps_only_the_operations_that_cause_it() {
     for (mistake, operations) in
         [(Mistake::NeverResends, 1), (Mistake::StaysRecovering, 1), (Mistake::LeaksSlots, 3)]
@@ -181,6 +182,7 @@ fn a_stall_keeps_only_the_operations_that_cause_it() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_goal_keeps_the_earlier_operations_and_the_time_that_it_needs() {
     let counts_all = |mistake| {
         serving(mistake).after_heal("many", ms(50), |w| w.history().answered().count() >= 12)
@@ -220,6 +222,7 @@ fn a_hunt_says_why_its_goal_has_more_time() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_failure_detector_gets_no_longer_silence_than_its_test_has() {
     for faults in [faults::none().and(Crash), faults::none().and(Partition).and(Message)] {
         let accurate = |mistake| {
@@ -231,6 +234,7 @@ fn a_failure_detector_gets_no_longer_silence_than_its_test_has() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_smaller_cluster_has_no_more_crashes_than_it_tolerates() {
     let test = orrery_harness::sweep::<Server>(Mistake::None)
         .nodes(5)

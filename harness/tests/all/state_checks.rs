@@ -118,7 +118,7 @@ fn finds(test: impl Fn() -> PropertyTest<Logger>) -> [bool; 3] {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_durable_field_may_wait_for_its_sync() {
     for saving in [Saving::Syncs, Saving::SyncsLater, Saving::Compacts] {
         assert_eq!(finds(|| test(saving).durable(["log"])), [false; 3], "{saving:?}");

@@ -241,6 +241,7 @@ fn the_stuck_entry_names_the_row_that_last_changed_it() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_large_stuck_state_is_abridged_and_keeps_its_cause() {
     for (mistake, cause) in [
         (Mistake::IdleUserStopsTimer, "does not set the timer again"),

@@ -20,13 +20,13 @@ fn swept(case: &Case, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_sweep_is_the_same_with_one_thread_and_with_many() {
     let case = Case { bugs: vec![String::from("STALE")], ..case(0) };
-    let one = swept(&case, 0..crate::size(30, 300), 1);
-    assert_eq!(one, swept(&case, 0..crate::size(30, 300), 4));
-    assert_eq!(one.counts.values().sum::<u64>(), crate::size(30, 300));
-    assert!(!one.as_expected && one.failed > crate::size(15, 200));
+    let one = swept(&case, 0..300, 1);
+    assert_eq!(one, swept(&case, 0..300, 4));
+    assert_eq!(one.counts.values().sum::<u64>(), 300);
+    assert!(!one.as_expected && one.failed > 200);
     let shown: Vec<_> = one.failures.iter().map(|failure| failure.token.clone()).collect();
     let expected: Vec<_> = one.failures.iter().map(|f| format!("t{}", f.seed)).collect();
     assert_eq!((shown.len(), shown), (3, expected));

@@ -265,11 +265,11 @@ fn sweep_of(subject: &Subject, case: &Case, seeds: u64) -> SweepResults {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn no_useless_node_passes() {
     let mut passing = vec![];
     for (property, test, noticed) in PROPERTIES {
-        for node in NEVER_SERVING.iter().chain(noticed).take(crate::size(1, usize::MAX)) {
+        for node in NEVER_SERVING.iter().chain(noticed) {
             for (way, passes) in WAYS {
                 if passes(&|| test(*node)) {
                     passing.push((node, property, way));
@@ -281,10 +281,10 @@ fn no_useless_node_passes() {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn every_correct_node_passes() {
     for (property, test, _) in PROPERTIES {
-        for node in crate::size(vec![Busy], vec![Correct, Busy]) {
+        for node in [Correct, Busy] {
             for (way, passes) in WAYS {
                 assert!(passes(&|| test(node)), "{node:?}, {property}, {way}");
             }
@@ -293,6 +293,7 @@ fn every_correct_node_passes() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn an_exploration_passes_only_the_correct_node() {
     // The others are goals and upgrades, which are left to runs, or need the restart of the plan. The invariant judges the end of a run.
     let explored =

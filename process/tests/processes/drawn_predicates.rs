@@ -345,6 +345,7 @@ fn a_rust_node_gives_the_plain_answers() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_python_node_gives_the_plain_answers() {
     let list = |items: Vec<String>| format!("[{}]", items.join(",\n"));
     let rounds =

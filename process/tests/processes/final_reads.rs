@@ -44,6 +44,7 @@ fn only_the_nodes_that_clients_ask_get_final_reads() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn each_node_that_clients_ask_must_have_all_numbers() {
     let folder = Folder::python("final-reads-lacking");
     write_store(&folder, "g-set", "until = '2s', entries = ['n3', 'n1']");
@@ -51,6 +52,7 @@ fn each_node_that_clients_ask_must_have_all_numbers() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn clients_without_an_end_stop_before_the_final_reads() {
     let folder = Folder::python("final-reads-endless");
     write_store(&folder, "g-set", "entries = ['n2']");

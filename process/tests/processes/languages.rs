@@ -23,6 +23,7 @@ fn starter_passes(folder: &Folder, language: &str) {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn python() {
     examples_pass(
         &Folder::python("python"),

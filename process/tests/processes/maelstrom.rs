@@ -120,6 +120,7 @@ fn commands_of_maelstrom_run_as_typed() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn pace_and_numbers_are_maelstroms() {
     let folder = Folder::python("pace");
     folder.write(

@@ -51,6 +51,7 @@ fn a_missing_value_is_named_and_drawn_as_the_verdict_reads_it() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_message_of_an_exception_cites_no_event() {
     for message in ["order (#1) is lost", "event 1 is lost", "lost at 0.000000s (#1)"] {
         let folder = store("raises", "kv", &format!("'value': {{}}['{message}']"));

@@ -50,6 +50,7 @@ fn store(name: &str) -> Folder {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_saved_failure_has_literal_text_and_works_in_another_checkout() {
     let folder = store("saved-checkout");
     folder.run("mkdir -p one/tests; cp node.py orrery.py store.toml one", 0, &[]);

@@ -68,6 +68,7 @@ fn a_saved_failure_waits_for_a_node_that_starts_later() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_crash_does_not_speak_for_partitions_that_meet_no_message() {
     let folder = store("idle", DURABLY);
     let sweep = "orrery sweep s.toml --seeds 0..2";

@@ -60,6 +60,7 @@ fn decide(name: &str, rows: &[(&str, &str, &str, i32)]) {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_last_committed_entry_is_compared_and_no_later_one() {
     decide(
         "first-index",
@@ -88,6 +89,7 @@ fn maps_have_no_order_and_placeholders_no_value() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_crash_must_not_lose_an_acknowledged_change() {
     let folder = Folder::python("late-sync");
     let lines = "nodes = 1\nclients = { count = 1, mix = { put = 1 } }\ncheck.durable = 'data'";

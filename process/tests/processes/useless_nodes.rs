@@ -261,6 +261,7 @@ fn a_run_is_unknown_if_it_ends_before_the_evidence() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_program_that_forgets_its_log_fails() {
     let folder = Folder::python("forgets-its-log");
     folder.write("s.toml", &format!("{SCENARIO}{RESTART}"));

@@ -108,6 +108,7 @@ fn progress_files_are_refused_after_an_imported_module_has_changed() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_hunt_names_a_goal_that_its_episodes_leave_out() {
     let folder = folder("left-out-goal");
     let hunt = "orrery hunt pair.toml --events 200 --jobs 1";

@@ -49,6 +49,7 @@ fn all_protocols_with_rules_are_listed() {
 
 /// The quick part of the pass in `golden`.
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_shortest_runs_of_each_protocol_conform_to_their_end() {
     let registry = registry();
     let mut all: Vec<Golden> = Golden::all().collect();

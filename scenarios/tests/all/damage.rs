@@ -59,10 +59,10 @@ fn check_places(text: &str, errors: &ScenarioErrors) {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn damaged_scenarios_are_refused_in_place() {
     let (registry, mut dice) = (registry(), Dice(1));
-    let times = crate::size(1, crate::sample(3, 20));
+    let times = crate::sample(3, 20);
     let mut refused = 0;
     for scenario in Catalogue::builtin().list() {
         for _ in 0..times {

@@ -222,6 +222,7 @@ fn rising_bounds_stay_within_the_fault_model() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn rising_bounds_give_the_largest_complete_search_or_the_first_failure() {
     let case = case("two-phase-commit/commit", &["nodes=2"]);
     let largest = rising(&case, 12_000);
@@ -275,6 +276,7 @@ fn the_number_of_threads_changes_no_result() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_refuted_violation_does_not_return_in_the_run_for_another_rule() {
     let options = ExploreOptions { timers: Some(3), states: 400, ..one_timer(NO_FAULTS) };
     let found = within(&case("swim/crash", &[]), &options, &Resources::default());

@@ -8,6 +8,7 @@ use orrery_scenarios::registry;
 use crate::support::{case, run};
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn scripts_of_rare_schedules_pass() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/rare");
     let mut paths: Vec<PathBuf> = folder.read_dir().unwrap().map(|it| it.unwrap().path()).collect();

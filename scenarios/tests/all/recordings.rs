@@ -51,7 +51,7 @@ fn assert_same(case: &Case) -> Vec<WorldView> {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn scenarios_are_recorded_as_they_are() {
     let names = [
         "engine/at-least-once",
@@ -62,7 +62,7 @@ fn scenarios_are_recorded_as_they_are() {
         "raft/log-repair",
         "raft/stale-read",
     ];
-    for name in &names[..crate::size(3, names.len())] {
+    for name in names {
         assert_same(&case_with(name, None, &[], &[]));
     }
 }

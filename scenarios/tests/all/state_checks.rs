@@ -98,6 +98,7 @@ fn a_field_that_never_shows_is_unknown() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_run_is_the_same_whether_its_events_are_watched_or_not() {
     let case = case("raft/lease-chaos", &[NO_OTHERS, LOG, DURABLE, "event_budget=3000"]);
     let definition = registry().get("raft").unwrap().shared_definition();

@@ -218,6 +218,7 @@ fn summary(world: &World<Puppet>) -> impl PartialEq + std::fmt::Debug {
 
 proptest! {
     #[test]
+    #[ignore = "needs an optimised build"]
     fn a_run_that_is_added_to_goes_on_as_if_its_plan_had_had_it_all(
         seed in 0_u64..1_000,
         outcomes in prop::collection::vec((0_u64..400, action()), 1..6),

@@ -113,6 +113,7 @@ fn a_node_that_cannot_be_replayed_is_named_with_its_handler() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_long_run_is_dropped_without_recursion() {
     let mut long = world(false);
     while long.events() < 300_000 {

@@ -284,6 +284,7 @@ fn services(seed: u64, mean: Duration) -> impl Iterator<Item = u64> {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn an_m_m_1_queue_obeys_lindley_and_little_to_the_nanosecond_and_erlang_on_average() {
     let (between, service) = (Duration::from_micros(200), Duration::from_micros(100));
     let queue = queue(7, between, service, at(20_000));

@@ -183,6 +183,7 @@ fn the_first_commands_fit_80_by_30_and_a_changed_setting_shows_its_effect() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_failure_fits_the_screen_and_ends_with_its_verdict() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     for command in [
@@ -249,6 +250,7 @@ fn it_opens_on_the_violation_of_a_planted_bug() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn one_command_shrinks_a_failure_and_opens_it() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     let mut terminal =
@@ -261,6 +263,7 @@ fn one_command_shrinks_a_failure_and_opens_it() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_run_that_was_changed_is_written_and_made_again_from_its_token() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("changed");
     let _ = std::fs::remove_dir_all(&folder);

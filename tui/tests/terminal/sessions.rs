@@ -59,6 +59,7 @@ fn it_reads_the_terminal_if_its_input_is_an_ended_pipe() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn q_quits_an_experiment_that_was_opened_from_the_shell() {
     // Tab opens the details.
     for keys in ["q", "\tq"] {

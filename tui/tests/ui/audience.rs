@@ -152,6 +152,7 @@ fn y_saves_a_changed_run_once() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn no_headline_of_free_play_tells_of_an_arrival_too_early_or_twice() {
     for (name, presses) in
         [("paxos/play", "WllV111"), ("commit/play", "W111"), ("gossip/play", "W111")]

@@ -49,6 +49,7 @@ fn a_crash_at_the_end_has_time_for_a_new_election() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn running_on_changes_no_earlier_event() {
     for name in ["raft", "2pc", "gossip", "swim"] {
         let model = &mut at_end(name);

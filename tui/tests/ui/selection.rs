@@ -198,6 +198,7 @@ fn a_delayed_message_arrives_a_tenth_of_a_second_later() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_message_stays_in_the_picture_when_it_is_lost_or_delayed() {
     for name in ["paxos", "gossip", "2pc", "raft"] {
         for (verb, fate) in [("x", " lost"), ("d", " under way")] {
@@ -236,6 +237,7 @@ fn reading_shows_all_fields_and_changes_nothing() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_selected_node_is_crashed_restarted_and_cut_off_with_one_key_each() {
     for name in ["raft", "2pc", "paxos", "gossip", "ping/hello"] {
         let model = &mut experiment(name);

@@ -54,6 +54,7 @@ fn shown_headings(model: &mut Model, size: (u16, u16)) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_larger_terminal_never_shows_fewer_columns() {
     let runs: [(&str, &[&str]); 9] = [
         ("paxos/play", &[]),

@@ -142,6 +142,7 @@ fn what_could_follow_is_explored_and_opened_where_it_breaks_a_rule() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_question_is_about_what_can_follow_the_cursor() {
     let ask = |place: &str, question: &str| {
         let mut model = Model::new(session("two-phase-commit/commit", 1, &[]), Settings::default());

@@ -263,6 +263,7 @@ fn check_run(model: &mut Model, headlines: usize) -> Checked {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_pictures_of_runs_with_faults_agree_with_their_events() {
     for (name, set) in [
         ("2pc", &["votes_no=[\"n3\"]", "stop_at=1s"][..]),

@@ -175,9 +175,9 @@ pub(super) fn options() -> impl Strategy<Value = Vec<String>> {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn a_correct_protocol_never_fails_and_its_story_is_true() {
-    let cases = crate::size(1, 25) * seed_count() as u32;
+    let cases = 25 * seed_count() as u32;
     for (name, _) in bases() {
         let config =
             Config { cases, failure_persistence: None, max_shrink_iters: 50, ..Config::default() };

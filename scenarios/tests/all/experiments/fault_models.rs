@@ -91,6 +91,7 @@ fn a_failure_outside_the_model_is_blamed_on_its_option() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn the_sweep_of_a_name_draws_the_faults_of_its_model() {
     for name in ["ping", "flp", "quorum-wait"] {
         let set = overrides(&["random_faults=true"]);

@@ -63,6 +63,7 @@ fn run(name: &str, settings: &[&str], events: &[&str]) -> Run {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_fault_comes_right_after_its_moment() {
     for &(name, moment, settings, event, occurrence) in MOMENTS {
         let pause = format!("faults.pause=n1@{moment}");

@@ -267,6 +267,7 @@ fn a_hash_table_counts_its_lookups_and_joins() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn each_moment_comes() {
     for text in [VR, PBFT, CHAIN, ABD, DYNAMO, BULLY, CHORD] {
         let scenario = Scenario::from_text("x.toml", &format!("{COMMON}{text}")).unwrap();

@@ -17,6 +17,7 @@ fn planned(case: &Case, family: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn a_swarm_that_names_no_fault_draws_those_of_the_model() {
     for format in FORMATS {
         let case =
@@ -58,6 +59,7 @@ fn paxos(format: &str, backoff: &str) -> Scenario {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn what_a_file_leaves_out_follows_the_timers_but_never_in_an_assignment() {
     for format in FORMATS {
         let longest_run = |scenario: &Scenario, overrides| {

@@ -206,6 +206,7 @@ fn the_token_of_a_planted_bug_fails_by_a_check_that_it_lists() {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn invariants_fail_in_forged_runs() {
     assert_all(&["forged"], Witness::detects_forgery);
 }

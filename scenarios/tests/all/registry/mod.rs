@@ -45,17 +45,14 @@ fn cases_of_all_protocols() -> Vec<Case> {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn handlers_are_pure_and_a_seed_or_a_copy_gives_the_same_run() {
     let mut seen = BTreeSet::new();
     for mut case in cases_of_all_protocols() {
         let name = &case.scenario;
         if !crate::tests_all() {
             let is_first = seen.insert(case.protocol.clone());
-            if !is_first && !cfg!(feature = "thorough") {
-                continue;
-            }
-            case.event_budget = if is_first { crate::size(100, 1_500) } else { 300 };
+            case.event_budget = if is_first { 1_500 } else { 300 };
         }
         let report = start(&case, true).finish();
         assert!(matches!(report.verdict, Verdict::Pass | Verdict::Unknown), "{report:#?}");

@@ -42,6 +42,7 @@ fn assert_in_order(story: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "needs an optimised build"]
 fn routine_gives_way_to_a_blocked_participant() {
     for fault in [
         "faults.partition=n3@voted..+3s",

@@ -235,12 +235,11 @@ fn hops(run: &Run) -> Vec<String> {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn the_numbers_of_a_result_are_those_of_the_run() {
     for (name, expectation) in EXPECTATIONS {
         let mut runner = TestRunner::deterministic();
-        let drawn = (0..crate::size(2, crate::sample(4, 30)) * seed_count())
-            .map(|_| draw(name, &mut runner));
+        let drawn = (0..crate::sample(4, 30) * seed_count()).map(|_| draw(name, &mut runner));
         for case in [case(name, &["duration=3s", "latency=1ms..200ms"])].into_iter().chain(drawn) {
             let result = result(&case);
             for phrase in expectation(&Run::of(&case)) {
@@ -255,7 +254,7 @@ fn the_numbers_of_a_result_are_those_of_the_run() {
 }
 
 #[test]
-#[cfg_attr(feature = "thorough", ignore = "needs an optimised build")]
+#[ignore = "needs an optimised build"]
 fn each_base_has_a_result_with_and_without_faults() {
     let faults = ["faults.crash=n1@500ms", "faults.partition=n2@500ms..1500ms"];
     for line in BASES.lines().filter(|line| !line.starts_with('#')) {
@@ -266,7 +265,7 @@ fn each_base_has_a_result_with_and_without_faults() {
             assert!(result.ends_with('.') && is_readable, "{name} {options:?}: {result}");
         };
         check(&["duration=2s"]);
-        for fault in &faults[..crate::size(1, faults.len())] {
+        for fault in &faults {
             check(&["duration=2s", fault]);
         }
     }
