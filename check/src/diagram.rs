@@ -108,6 +108,21 @@ pub(crate) fn legend(
     text
 }
 
+/// Lists the bands in the order of their lanes, one per line. A lane may have no room for its label.
+pub(crate) fn band_legend(bands: &[Band], clock: Clock) -> String {
+    let mut text = String::new();
+    for band in bands {
+        let from = label(band.from, clock);
+        let period = match band.to {
+            Some(to) => format!("{from} to {}", label(to, clock)),
+            None => format!("from {from}"),
+        };
+        writeln!(text, "{}  {}  {period}", band.kind.name(), cut(&band.label, 50))
+            .expect("writing to a string cannot fail");
+    }
+    text
+}
+
 impl fmt::Display for WindowOperation {
     /// `p2 get(x) -> 1 (5us to 6us, n3, events 17 and 21)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

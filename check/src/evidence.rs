@@ -152,6 +152,8 @@ pub enum Witness {
     /// An order of all writes that no operation contradicts. A read of a key returns the last write in
     /// this order that the reader must know of by the rule, or a later one if the rule allows that.
     Writes(Vec<OperationId>),
+    /// The history has this many independent keys. Each was judged alone, and has its own evidence.
+    EachKey(usize),
     /// There is no order to show. The rule names patterns that a history must not contain, and
     /// the checker found none of them.
     NoPattern {
@@ -197,6 +199,9 @@ impl Witness {
             }
             Self::Writes(order) => {
                 format!("Holds: no operation contradicts an order of all {} writes.", order.len())
+            }
+            Self::EachKey(keys) => {
+                format!("Holds: none of the {keys} independent keys has a violation.")
             }
             Self::NoPattern { patterns, completed, counts } => {
                 let counts = counts.as_ref().map(|counts| format!(" ({counts})"));
@@ -402,6 +407,7 @@ impl Explanation {
     /// Like [`text`](Self::text), with another summary.
     pub(crate) fn text_below(&self, summary: &str, bands: &[Band]) -> String {
         let mut text = format!("{summary}\n\n{}\n{}", self.diagram_with(bands), self.legend());
+        text.push_str(&diagram::band_legend(bands, diagram::clock(&self.window)));
         // Operations have the numbers of the diagram, if it shows them.
         let number = |id: OperationId| {
             let place = self.window.iter().position(|operation| operation.id == id);

@@ -90,7 +90,7 @@ pub struct Readme;
 // | `history`, `record`, `model`, `vocabulary`, `models` | histories, and the objects that they are checked against |
 // | `interval`, `formats` | what a diagram shows; the readers of files |
 // | `diagram`, `evidence`, `fact`, `clients`, `picture`, `html`, `finding` | the result of a check, and its pictures |
-// | `online`, `checker`, `shown`, `memory` | what the checkers share |
+// | `online`, `checker`, `keys`, `shown`, `memory` | what the checkers share |
 // | `aggregates`, `causal`, `convergence`, `linearizability`, `sessions`, `transactions` | the checkers |
 // | `subject`, `file` | their list, and the check of a whole file |
 pub mod aggregates;
@@ -110,6 +110,7 @@ pub mod formats;
 pub mod history;
 mod html;
 mod interval;
+mod keys;
 pub mod linearizability;
 pub mod memory;
 pub mod model;

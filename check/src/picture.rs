@@ -115,7 +115,7 @@ impl Picture {
                 order.iter().filter_map(commit).collect()
             }
             Finding::Holds(Witness::Orders(orders)) => all(orders),
-            Finding::Holds(Witness::NoPattern { .. })
+            Finding::Holds(Witness::EachKey(_) | Witness::NoPattern { .. })
             | Finding::Violated(_)
             | Finding::Unknown(_) => Vec::new(),
         };

@@ -17,25 +17,24 @@ pub enum Value {
     Nil,
     /// `true` or `false`.
     Bool(bool),
-    /// A whole number.
+    /// A whole number that fits into 64 bits, also if it is written `3.0` or `3e2`.
     Int(i64),
+    /// Any other number, in one spelling for each: `1.50`, `15e-1` and `3/2` are all `1.5`.
+    Number(String),
     /// A string.
     Text(String),
     /// A keyword or a symbol: `:read` has the name `read`.
     Keyword(String),
-    /// A list, a vector, or a set in the order of the file.
+    /// A list, a vector, or a set. The readers of files sort the elements of a set.
     List(Vec<Value>),
-    /// A map, in the order of the file.
+    /// A map. The readers of files sort its entries, so that their order makes no difference.
     Map(Vec<(Value, Value)>),
 }
 
 impl Value {
     /// Returns the name, if this is a keyword or a string.
     pub fn name(&self) -> Option<&str> {
-        match self {
-            Self::Text(name) | Self::Keyword(name) => Some(name),
-            Self::Nil | Self::Bool(_) | Self::Int(_) | Self::List(_) | Self::Map(_) => None,
-        }
+        if let Self::Text(name) | Self::Keyword(name) = self { Some(name) } else { None }
     }
 
     /// Returns the number, if this is one.
@@ -84,7 +83,7 @@ impl fmt::Display for Value {
             Self::Nil => f.write_str("nil"),
             Self::Bool(value) => value.fmt(f),
             Self::Int(number) => number.fmt(f),
-            Self::Text(text) | Self::Keyword(text) => f.write_str(text),
+            Self::Number(text) | Self::Text(text) | Self::Keyword(text) => f.write_str(text),
             Self::List(list) => {
                 f.write_str("[")?;
                 for (index, element) in list.iter().enumerate() {

@@ -5,7 +5,9 @@ use crate::finding::{Explanation, Finding, Report, Unknown, Witness};
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::picture::Picture;
-use crate::sorting;
+use crate::record::{ReadError, Records};
+use crate::vocabulary::{Vocabulary, read_history};
+use crate::{keys, sorting};
 
 /// Removes operations one by one, from the last, as long as the rest `breaks` the rule in the
 /// same way. `depends(a, b)` says that without `b`, `a` would violate the rule in a different
@@ -100,6 +102,20 @@ pub(crate) fn drawn<I, O>(
         report.picture = Some(Box::new(picture));
     }
     report
+}
+
+/// Reads the history of each [independent key](keys), and judges it with `check`.
+pub(crate) fn judge_objects<V: Vocabulary<Input: Clone>>(
+    records: &mut Records<'_>,
+    words: &V,
+    options: &Options,
+    describe: impl Fn(&V::Input, Option<&V::Output>) -> String,
+    check: impl Fn(&History<V::Input, V::Output>) -> Report,
+) -> Result<Report, ReadError> {
+    keys::judge_each(records, &|record| words.input(record).is_ok(), &mut |records| {
+        let history = read_history(records, words)?;
+        Ok(drawn(check(&history), &history, options, &describe))
+    })
 }
 
 /// Returns a report on a history for which only the first contradiction matters. `nothing_seen` is

@@ -25,8 +25,8 @@ use crate::finding::Report;
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
-use crate::shown::{Contradiction, drawn, report};
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::shown::{Contradiction, judge_objects, report};
+use crate::vocabulary::{Answer, Vocabulary};
 
 /// An operation of the bank.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -218,6 +218,5 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
         total: options.setting_int("total")?,
         may_be_negative: options.setting("negative").is_some_and(is_true),
     };
-    let history = read_history(records, &Words)?;
-    Ok(drawn(check(&history, rules), &history, options, describe))
+    judge_objects(records, &Words, options, describe, |history| check(history, rules))
 }

@@ -23,9 +23,9 @@ use crate::finding::Report;
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records};
-use crate::shown::{Contradiction, drawn, precedes, report};
+use crate::shown::{Contradiction, judge_objects, precedes, report};
 use crate::sorting;
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::vocabulary::{Answer, Vocabulary};
 
 /// An operation of the counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,15 +56,10 @@ impl Vocabulary for Words {
             (_, Some(amount)) => Ok(amount),
             (value, None) => Err(format!("a whole number is expected, not `{value}`")),
         };
-        if let Some(key) = &record.key {
-            return Err(format!(
-                "bounds apply to a single counter, but this operation has the key {key}"
-            ));
-        }
         match &*record.function {
-            "read" => Ok(Input::Read),
+            "read" | "r" | "get" => Ok(Input::Read),
             "add" | "inc" | "increment" => Ok(Input::Add(amount()?)),
-            "dec" | "decrement" => Ok(Input::Add(amount()?.saturating_neg())),
+            "dec" | "decrement" | "subtract" => Ok(Input::Add(amount()?.saturating_neg())),
             other => Err(format!("`{other}` is not one of `add`, `inc`, `dec`, `read`")),
         }
     }
@@ -73,6 +68,8 @@ impl Vocabulary for Words {
         match (input, record.value.int()) {
             (Input::Add(_), _) => Ok(Answer::Is(None)),
             (Input::Read, Some(sum)) => Ok(Answer::Is(Some(sum))),
+            // A store has no value for a counter to which nothing was added.
+            (Input::Read, None) if record.value.is_nil() => Ok(Answer::Is(Some(0))),
             (Input::Read, None) => {
                 Err(format!("a read returns a whole number, not `{}`", record.value))
             }
@@ -222,6 +219,5 @@ pub fn judge(
     initial: i64,
 ) -> Result<Report, ReadError> {
     options.only_settings(&[])?;
-    let history = read_history(records, &Words)?;
-    Ok(drawn(check(&history, initial), &history, options, describe))
+    judge_objects(records, &Words, options, describe, |history| check(history, initial))
 }

@@ -27,9 +27,9 @@ use crate::finding::{Finding, Report, Unknown};
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
-use crate::shown::{Contradiction, drawn, report};
+use crate::shown::{Contradiction, judge_objects, report};
 use crate::sorting;
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::vocabulary::{Answer, Vocabulary};
 
 /// An operation of the workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -210,6 +210,5 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
     options.without_initial("no key has an initial value")?;
     options.only_settings(&["group"])?;
     let group = options.setting_int("group")?.and_then(|group| usize::try_from(group).ok());
-    let history = read_history(records, &Words)?;
-    Ok(drawn(check(&history, group), &history, options, describe))
+    judge_objects(records, &Words, options, describe, |history| check(history, group))
 }

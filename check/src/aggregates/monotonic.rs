@@ -21,10 +21,11 @@ use crate::checker::{Checker, Options};
 use crate::finding::Report;
 use crate::history::{History, Operation, ProcessId};
 use crate::interval::shown;
+use crate::keys::read_keyed;
 use crate::record::{ReadError, Record, Records, Value};
 use crate::shown::{Contradiction, drawn, report};
 use crate::sorting;
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::vocabulary::{Answer, Vocabulary};
 
 /// An operation on a number.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -203,6 +204,6 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
     };
     options.without_initial("the first value may be any number")?;
     options.only_settings(&[])?;
-    let history = read_history(records, &Words)?;
+    let history = read_keyed(records, &Words)?;
     Ok(drawn(check(&history, order), &history, options, describe))
 }

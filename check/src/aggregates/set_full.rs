@@ -34,8 +34,8 @@ use crate::finding::{Finding, Report, Witness};
 use crate::history::{History, Operation};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
-use crate::shown::{Contradiction, drawn, precedes, report};
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::shown::{Contradiction, judge_objects, precedes, report};
+use crate::vocabulary::{Answer, Vocabulary};
 
 /// An operation on the set.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -344,6 +344,5 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
     let fresh = options.consistency_among(SUBJECT.consistencies)? == "linearizable";
     options.without_initial("a set starts empty")?;
     options.only_settings(&[])?;
-    let history = read_history(records, &Words)?;
-    Ok(drawn(check(&history, fresh), &history, options, describe))
+    judge_objects(records, &Words, options, describe, |history| check(history, fresh))
 }

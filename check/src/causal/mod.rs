@@ -49,10 +49,10 @@ mod saturation;
 
 use crate::checker::{Checker, Options};
 use crate::finding::{Budget, Finding, Report, Unknown, Witness};
+use crate::keys::read_keyed;
 use crate::memory::{Access, Memory, MemoryHistory, MemoryOperation, Words};
 use crate::record::{ReadError, Records, Value};
 use crate::shown::drawn;
-use crate::vocabulary::read_history;
 
 use patterns::{Found, Pattern, Search, Spent};
 
@@ -197,7 +197,7 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
     let name = options.consistency_among(SUBJECTS[0].consistencies)?;
     options.only_settings(&[])?;
     let level = Level::ALL.into_iter().find(|level| level.name() == name).expect("all are listed");
-    let history = read_history(records, &Words)?;
+    let history = read_keyed(records, &Words)?;
     let initial = options.initial.clone().unwrap_or_default();
     let report = check(&history, level, &initial, options.budget);
     Ok(drawn(report, &history, options, Access::describe))

@@ -50,8 +50,8 @@ use crate::finding::Report;
 use crate::history::{Entry, EntryKind, History, Operation, ProcessId};
 use crate::interval::shown;
 use crate::record::{ReadError, Record, Records, Value};
-use crate::shown::{Contradiction, drawn, report};
-use crate::vocabulary::{Answer, Vocabulary, read_history};
+use crate::shown::{Contradiction, judge_objects, report};
+use crate::vocabulary::{Answer, Vocabulary};
 
 pub use laws::{Broken, broken_law};
 
@@ -415,6 +415,5 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
     options.without_initial("replicas start empty")?;
     options.only_settings(&[])?;
     let level = Level::ALL.into_iter().find(|level| level.name() == name).expect("all are listed");
-    let history = read_history(records, &Words)?;
-    Ok(drawn(check(&history, level), &history, options, describe))
+    judge_objects(records, &Words, options, describe, |history| check(history, level))
 }

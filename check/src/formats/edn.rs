@@ -1,11 +1,12 @@
 //! EDN, the notation of Clojure, as Jepsen writes its histories.
 //!
 //! Commas are white space. `;` starts a comment. `#_` drops the next value. A tag such as `#inst`
-//! is dropped, but its value is kept. Sets become lists, characters become strings, and symbols
-//! become keywords. A number that is not whole, or too large for 64 bits, is kept as text.
+//! is dropped, but its value is kept. Sets become sorted lists, characters become strings, and symbols
+//! become keywords.
 
-use super::json::{is_number, unit};
-use super::notation::{MAX_DEPTH, Notation, short, whole};
+use super::json::unit;
+use super::notation::{MAX_DEPTH, Notation, short};
+use super::number::{decimal, ratio};
 use super::source::{NOT_TEXT, Stop, wrong};
 use crate::record::Value;
 
@@ -155,6 +156,14 @@ impl<'a> Edn<'a> {
         Ok(Value::List(list))
     }
 
+    fn set(&mut self) -> Result<Value, Stop> {
+        let mut set = self.list(b'}')?;
+        if let Value::List(elements) = &mut set {
+            elements.sort();
+        }
+        Ok(set)
+    }
+
     fn map(&mut self) -> Result<Value, Stop> {
         self.at += 1;
         let mut entries = Vec::new();
@@ -165,6 +174,7 @@ impl<'a> Edn<'a> {
             }
             entries.push((key, self.value()?));
         }
+        entries.sort();
         Ok(Value::Map(entries))
     }
 
@@ -191,7 +201,7 @@ impl<'a> Edn<'a> {
     fn dispatched(&mut self) -> Result<Value, Stop> {
         self.at += 1;
         match self.bytes.get(self.at).ok_or(Stop::Incomplete)? {
-            b'{' => self.nested(|edn| edn.list(b'}')),
+            b'{' => self.nested(Self::set),
             b'"' => Ok(Value::Text(self.pattern()?)),
             b'#' => {
                 self.at += 1;
@@ -369,23 +379,11 @@ fn ends_token(byte: u8) -> bool {
 
 /// Returns the number that a token stands for, if it is one.
 fn number(token: &str) -> Option<Value> {
-    let text = token.as_bytes();
+    if let Some(digits) = token.strip_prefix("0x") {
+        let number = u128::from_str_radix(digits, 16).ok()?;
+        return decimal(&number.to_string());
+    }
     // A whole number may end in `N`, and a decimal one in `M`.
-    let plain = text.strip_suffix(b"N").unwrap_or(text);
-    if let Some(number) = whole(plain) {
-        return Some(Value::Int(number));
-    }
-    if let Some(digits) =
-        token.strip_prefix("0x").and_then(|digits| u64::from_str_radix(digits, 16).ok())
-    {
-        return Some(
-            i64::try_from(digits).map_or_else(|_| Value::Text(token.to_owned()), Value::Int),
-        );
-    }
-    let plain = text.strip_suffix(b"M").unwrap_or(plain);
-    let ratio = || {
-        let (above, below) = token.split_once('/')?;
-        (whole(above.as_bytes()).is_some() && whole(below.as_bytes()).is_some()).then_some(())
-    };
-    (is_number(plain) || ratio().is_some()).then(|| Value::Text(token.to_owned()))
+    let plain = token.strip_suffix(['N', 'M']).unwrap_or(token);
+    decimal(plain).or_else(|| ratio(token))
 }

@@ -166,7 +166,9 @@ fn function<'a, N: Notation<'a>>(source: &mut N, at: usize) -> Result<String, St
         Value::Nil => Ok(String::new()),
         // Some nemeses have functions with such names.
         other @ (Value::List(_) | Value::Map(_)) => Ok(other.to_string()),
-        Value::Bool(_) | Value::Int(_) => Err(wrong(at, "`f` names the operation, such as `read`")),
+        Value::Bool(_) | Value::Int(_) | Value::Number(_) => {
+            Err(wrong(at, "`f` names the operation, such as `read`"))
+        }
     }
 }
 
@@ -175,8 +177,8 @@ fn some(value: Value) -> Option<Value> {
 }
 
 fn actor(value: &Value) -> Result<Actor, String> {
-    let number = || whole(value).or_else(|| value.name()?.parse().ok());
-    match number() {
+    let number = value.int().or_else(|| value.name()?.parse().ok());
+    match number {
         _ if value.is_nil() => Ok(Actor::Unnamed),
         Some(number) => u64::try_from(number)
             .map(Actor::Client)
@@ -185,14 +187,8 @@ fn actor(value: &Value) -> Result<Actor, String> {
     }
 }
 
-/// Returns the whole number that the value stands for. Some programs write `3.0` for 3.
-fn whole(value: &Value) -> Option<i64> {
-    let decimal = || value.name()?.trim_end_matches('0').strip_suffix('.')?.parse().ok();
-    value.int().or_else(decimal)
-}
-
 fn time(value: &Value, at: usize) -> Result<EntryTime, Stop> {
-    if whole(value) == Some(-1) {
+    if value.int() == Some(-1) {
         return Ok(EntryTime::NoTime);
     }
     let time = natural("time", "nanoseconds", value, at)?;
@@ -203,7 +199,7 @@ fn natural(field: &str, unit: &str, value: &Value, at: usize) -> Result<Option<u
     if value.is_nil() {
         return Ok(None);
     }
-    if let Some(number) = whole(value).and_then(|number| u64::try_from(number).ok()) {
+    if let Some(number) = value.int().and_then(|number| u64::try_from(number).ok()) {
         return Ok(Some(number));
     }
     let is_quoted = value.name().is_some_and(|text| text.parse::<u64>().is_ok());
@@ -216,7 +212,7 @@ fn node(value: &Value) -> Option<u32> {
     match value {
         Value::Int(number) => u32::try_from(*number).ok(),
         Value::Text(name) | Value::Keyword(name) => name.strip_prefix('n')?.parse().ok(),
-        Value::Nil | Value::Bool(_) | Value::List(_) | Value::Map(_) => None,
+        Value::Nil | Value::Bool(_) | Value::Number(_) | Value::List(_) | Value::Map(_) => None,
     }
 }
 

@@ -113,7 +113,9 @@ fn json(value: &Value, out: &mut dyn Write) -> io::Result<()> {
         Value::Nil => out.write_all(b"null"),
         Value::Bool(value) => write!(out, "{value}"),
         Value::Int(number) => write!(out, "{number}"),
-        Value::Text(text) | Value::Keyword(text) => quoted(text, out),
+        // JSON has no ratios such as 1/3.
+        Value::Number(number) if !number.contains('/') => write!(out, "{number}"),
+        Value::Number(text) | Value::Text(text) | Value::Keyword(text) => quoted(text, out),
         Value::List(list) => {
             out.write_all(b"[")?;
             for (index, element) in list.iter().enumerate() {
@@ -140,6 +142,7 @@ fn edn(value: &Value, out: &mut dyn Write) -> io::Result<()> {
         Value::Nil => out.write_all(b"nil"),
         Value::Bool(value) => write!(out, "{value}"),
         Value::Int(number) => write!(out, "{number}"),
+        Value::Number(number) => write!(out, "{number}"),
         Value::Text(text) => quoted(text, out),
         Value::Keyword(name) => keyword(name, out),
         Value::List(list) => {

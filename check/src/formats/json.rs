@@ -1,6 +1,7 @@
 //! A parser of JSON (RFC 8259).
 
-use super::notation::{MAX_DEPTH, Notation, short, whole};
+use super::notation::{MAX_DEPTH, Notation, short};
+use super::number::decimal;
 use super::source::{NOT_TEXT, Stop, wrong};
 use crate::record::Value;
 
@@ -147,6 +148,7 @@ impl<'a> Json<'a> {
                 b',' => self.at += 1,
                 b'}' => {
                     self.at += 1;
+                    entries.sort();
                     return Ok(Value::Map(entries));
                 }
                 _ => return Err(self.expected("`,` or `}`")),
@@ -245,15 +247,8 @@ impl<'a> Json<'a> {
             return Ok(Value::Int(number));
         }
         let text = self.word()?;
-        let value = if let Some(number) = whole(text) {
-            Value::Int(number)
-        } else if is_number(text) {
-            // The number is kept as text, since no verdict depends on a floating-point number.
-            Value::Text(String::from_utf8_lossy(text).into_owned())
-        } else {
-            return Err(wrong(self.at - text.len(), "this is not a number"));
-        };
-        Ok(value)
+        decimal(&String::from_utf8_lossy(text))
+            .ok_or_else(|| wrong(self.at - text.len(), "this is not a number"))
     }
 
     fn literal(&mut self) -> Result<Value, Stop> {
@@ -286,11 +281,4 @@ pub(super) fn unit(bytes: &[u8], at: usize) -> Result<u32, Stop> {
             .map(|digit| unit * 16 + digit)
             .ok_or_else(|| wrong(at, "four hexadecimal digits are expected here"))
     })
-}
-
-/// Whether the text looks like a number that is not whole, or that is too large.
-pub(super) fn is_number(text: &[u8]) -> bool {
-    let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
-    let is_part = |byte: &u8| matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
-    digits.first().is_some_and(u8::is_ascii_digit) && digits.iter().all(is_part)
 }

@@ -43,6 +43,7 @@ mod json;
 mod line_ends;
 mod literal;
 mod notation;
+mod number;
 mod plume;
 mod source;
 mod transactions;

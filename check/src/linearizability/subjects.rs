@@ -6,6 +6,7 @@ use crate::aggregates::bounds;
 use crate::checker::{Checker, Options};
 use crate::finding::{Budget, Report};
 use crate::history::History;
+use crate::keys;
 use crate::model::Model;
 use crate::models::container::{self, Order};
 use crate::models::keyed::Keyed;
@@ -152,7 +153,7 @@ fn examine_as(
         "register" => keyed(records, options, detail, register(options, false)?),
         "cas-register" => keyed(records, options, detail, register(options, true)?),
         "kv" => judge_kv(records, options, detail),
-        "multi-register" => judge(records, options, detail, multi_register(options)?),
+        "multi-register" => judge_multi_register(records, options, detail),
         "set" => keyed(records, options, detail, set(options)?),
         "counter" => judge_counter(records, options, detail),
         "mutex" => keyed(records, options, detail, mutex(options)?),
@@ -178,9 +179,8 @@ where
     V: Vocabulary<Input = M::Input, Output = M::Output>,
     M: Model,
 {
-    let (first, is_paired) = words::paired(records, &words);
-    let mut records = first.into_iter().chain(records);
-    judge(&mut records, options, detail, (KeyedWords::new(words, is_paired), Keyed(model)))
+    let mut records = keys::with_keys(records, &|record| words.input(record).is_ok());
+    judge(&mut *records, options, detail, &KeyedWords::new(words), &Keyed(model))
 }
 
 /// Like [`keyed`], but checks the history online.
@@ -189,22 +189,23 @@ where
     V: Vocabulary<Input = M::Input, Output = M::Output> + Send + Sync + 'static,
     M: Model<State: Send + Sync, Input: Send + Sync, Output: Send + Sync> + Send + Sync + 'static,
 {
-    live(KeyedWords::new(words, false), Keyed(model))
+    live(KeyedWords::new(words), Keyed(model))
 }
 
 fn judge<V, M>(
     records: &mut Records<'_>,
     options: &Options,
     detail: Detail,
-    (words, model): (V, M),
+    words: &V,
+    model: &M,
 ) -> Result<Examined, ReadError>
 where
     V: Vocabulary<Input = M::Input, Output = M::Output>,
     M: Model,
 {
     let consistency = consistency(options)?;
-    let history = read_history(records, &words)?;
-    Ok(reported(consistency, &history, &model, options, detail))
+    let history = read_history(records, words)?;
+    Ok(reported(consistency, &history, model, options, detail))
 }
 
 /// The divisor of the budget for deciding whether a history that is not linearizable is
@@ -282,7 +283,7 @@ fn register(
 }
 
 fn kv(options: &Options) -> Understood<words::Store, kv::From> {
-    let words = words::Store { failed_cas: failed_cas(options, &[FAILED_CAS])? };
+    let words = words::Store::new(failed_cas(options, &[FAILED_CAS])?);
     let initial = options.initial.as_ref().filter(|value| !value.is_nil()).map(Value::to_string);
     Ok((words, kv::From { initial }))
 }
@@ -294,7 +295,9 @@ fn judge_kv(
 ) -> Result<Examined, ReadError> {
     let (words, kv::From { initial }) = kv(options)?;
     let consistency = consistency(options)?;
-    let history = read_history(records, &words)?;
+    // Every operation on a store has a key.
+    let mut records = keys::with_keys(records, &|record| record.key.is_some());
+    let history = read_history(&mut *records, &words)?;
     let initial = initial.or_else(|| kv::empty_at_first(&history));
     Ok(reported(consistency, &history, &kv::From { initial }, options, detail))
 }
@@ -314,6 +317,26 @@ fn multi_register(
     // `Nil` is an ordinary value: a write may write it too.
     let rest = rest.or(Some(Token(Value::Nil)));
     Ok((words::MultiRegister, multi_register::Model { initial, rest }))
+}
+
+fn judge_multi_register(
+    records: &mut Records<'_>,
+    options: &Options,
+    detail: Detail,
+) -> Result<Examined, ReadError> {
+    let (words, model) = multi_register(options)?;
+    let mut facts_of_parts = Vec::new();
+    let report = keys::judge_each(records, &|record| words.input(record).is_ok(), &mut |part| {
+        let examined = judge(part, options, detail, &words, &model)?;
+        facts_of_parts.push(examined.facts);
+        Ok(examined.report)
+    })?;
+    let mut examined = Examined::from(report);
+    // The facts do not name an independent key, but the report's sentence does.
+    if facts_of_parts.len() == 1 {
+        examined.facts = facts_of_parts.remove(0);
+    }
+    Ok(examined)
 }
 
 fn set(options: &Options) -> Understood<words::Set, set::Model<Token>> {

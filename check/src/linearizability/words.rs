@@ -1,14 +1,16 @@
 //! The vocabularies of single operations: the functions and values of each model, as Jepsen and
 //! similar tools write them.
 
-use std::borrow::Cow;
-use std::sync::OnceLock;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, OnceLock};
 
+use crate::formats::literal;
+use crate::keys::MIXED;
 use crate::models::container::{Input as Contained, Output as Taken};
 use crate::models::multi_register::Access;
 use crate::models::token::Token;
 use crate::models::{counter, keyed, kv, multi_register, register, semaphore, set};
-use crate::record::{ReadError, Record, RecordKind, Records, Value};
+use crate::record::{Record, Value};
 use crate::vocabulary::{Answer, Vocabulary};
 
 /// Returns the error for a function that the model does not have.
@@ -37,63 +39,16 @@ fn argument(record: &Record) -> Result<Token, String> {
     some(&record.value).ok_or_else(|| format!("`{}` needs a value", record.function))
 }
 
-/// Returns whether every value is a pair of a key and the value proper, as Jepsen's `independent`
-/// writes them. Also returns the records that were read to decide this.
-///
-/// An invocation without such a pair decides it. So does an invocation that needs no value, as a
-/// read or a take: if it has a pair nevertheless, the pair contains the key.
-pub(super) fn paired<V: Vocabulary>(
-    records: &mut Records<'_>,
-    words: &V,
-) -> (Vec<Result<Record, ReadError>>, bool) {
-    let mut first = Vec::new();
-    for record in records {
-        let question = match &record {
-            Ok(record) if record.kind == RecordKind::Invoke => Some(record.clone()),
-            Ok(_) => None,
-            Err(_) => {
-                first.push(record);
-                return (first, false);
-            }
-        };
-        first.push(record);
-        let Some(question) = question else { continue };
-        if question.key.is_some() || halves(&question.value).is_none() {
-            return (first, false);
-        }
-        if words.input(&Record { value: Value::Nil, ..question }).is_ok() {
-            return (first, true);
-        }
-    }
-    (first, false)
-}
-
-fn halves(value: &Value) -> Option<(&Value, &Value)> {
-    if let Some([key, value]) = value.list() { Some((key, value)) } else { None }
-}
-
 /// The vocabulary of a model, for records with keys.
 pub(super) struct KeyedWords<V> {
-    pub(super) words: V,
-    /// Whether the values contain the keys.
-    is_paired: bool,
+    words: V,
     /// Whether the first record had a key.
     has_key: OnceLock<bool>,
 }
 
 impl<V> KeyedWords<V> {
-    pub(super) fn new(words: V, is_paired: bool) -> Self {
-        Self { words, is_paired, has_key: OnceLock::new() }
-    }
-
-    /// Returns the record without this key in its value.
-    fn proper<'a>(&self, key: Option<&str>, record: &'a Record) -> Cow<'a, Record> {
-        match halves(&record.value) {
-            Some((of, value)) if self.is_paired && key == Some(&*of.to_string()) => {
-                Cow::Owned(Record { value: value.clone(), ..record.clone() })
-            }
-            Some(_) | None => Cow::Borrowed(record),
-        }
+    pub(super) fn new(words: V) -> Self {
+        Self { words, has_key: OnceLock::new() }
     }
 }
 
@@ -102,34 +57,20 @@ impl<V: Vocabulary> Vocabulary for KeyedWords<V> {
     type Output = V::Output;
 
     fn input(&self, record: &Record) -> Result<Self::Input, String> {
-        if self.is_paired {
-            let (key, _) = halves(&record.value).ok_or_else(|| {
-                format!(
-                    "the operations before have a value of key and value, not `{}`",
-                    record.value
-                )
-            })?;
-            let key = Some(key.to_string());
-            let input = self.words.input(&self.proper(key.as_deref(), record))?;
-            return Ok(keyed::Input { key, input });
-        }
         let has_key = record.key.is_some();
         if *self.has_key.get_or_init(|| has_key) != has_key {
-            return Err(
-                "some operations have a key and some have none: give all of them a key, or none"
-                    .to_owned(),
-            );
+            return Err(MIXED.to_owned());
         }
         let key = record.key.as_ref().map(ToString::to_string);
         Ok(keyed::Input { key, input: self.words.input(record)? })
     }
 
     fn output(&self, input: &Self::Input, record: &Record) -> Result<Answer<Self>, String> {
-        self.words.output(&input.input, &self.proper(input.key.as_deref(), record)).map(lift)
+        self.words.output(&input.input, record).map(lift)
     }
 
     fn failure(&self, input: &Self::Input, record: &Record) -> Result<Answer<Self>, String> {
-        self.words.failure(&input.input, &self.proper(input.key.as_deref(), record)).map(lift)
+        self.words.failure(&input.input, record).map(lift)
     }
 }
 
@@ -208,24 +149,53 @@ impl Vocabulary for Register {
 
 /// The vocabulary of a key-value store.
 pub(super) struct Store {
-    pub(super) failed_cas: FailedCas,
+    failed_cas: FailedCas,
+    /// How each key has had its numbers so far.
+    numerals: Mutex<BTreeMap<String, Numerals>>,
+}
+
+/// The form in which a key first had a value such as `1` or `"1"`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Numerals {
+    Numbers,
+    Texts,
+    /// An append makes one text of both: after `put 1` and `append 2`, the value is `"12"`.
+    Appended,
 }
 
 impl Store {
-    /// Returns the key and the argument. The key is that of the record, or the first element of a
-    /// value of two.
-    fn split(record: &Record) -> Result<(String, Value), String> {
-        if let Some(key) = &record.key {
-            return Ok((key.to_string(), record.value.clone()));
-        }
-        match record.value.list() {
-            Some([key, value]) => Ok((key.to_string(), value.clone())),
-            _ => Err(format!(
-                "an operation on a store has a key, or a value of key and value, not `{}`",
-                record.value
-            )),
-        }
+    pub(super) fn new(failed_cas: FailedCas) -> Self {
+        Self { failed_cas, numerals: Mutex::default() }
     }
+
+    /// Returns a value of `key` as the model stores it, which is as text. If a key has both `1` and `"1"`, the form that
+    /// comes second is marked, so that the two differ.
+    fn stored(&self, key: &str, value: &Value) -> Option<String> {
+        let form = match value {
+            Value::Nil => return None,
+            Value::Int(_) | Value::Number(_) => Numerals::Numbers,
+            Value::Text(text) if is_numeral(text) => Numerals::Texts,
+            _ => return Some(value.to_string()),
+        };
+        let mut numerals = self.numerals.lock().expect("no holder of the lock panics");
+        let first = *numerals.entry(key.to_owned()).or_insert(form);
+        Some(match (first, form) {
+            (Numerals::Numbers, Numerals::Texts) => format!("the text \"{value}\""),
+            (Numerals::Texts, Numerals::Numbers) => format!("the number {value}"),
+            _ => value.to_string(),
+        })
+    }
+
+    fn note_append(&self, key: &str) {
+        let mut numerals = self.numerals.lock().expect("no holder of the lock panics");
+        numerals.insert(key.to_owned(), Numerals::Appended);
+    }
+}
+
+/// Whether a text would be a number without its quotes.
+fn is_numeral(text: &str) -> bool {
+    let may_be_one = text.starts_with(|first: char| first == '-' || first.is_ascii_digit());
+    may_be_one && matches!(literal(text), Value::Int(_) | Value::Number(_))
 }
 
 impl Vocabulary for Store {
@@ -233,22 +203,29 @@ impl Vocabulary for Store {
     type Output = kv::Output;
 
     fn input(&self, record: &Record) -> Result<kv::Input, String> {
-        let (key, value) = Self::split(record)?;
-        let argument = || match &value {
-            Value::Nil => Err(format!("`{}` needs a value", record.function)),
-            value => Ok(value.to_string()),
+        let Record { function, value, .. } = record;
+        let Some(key) = record.key.as_ref().map(Value::to_string) else {
+            return Err(format!(
+                "an operation on a store has a key, or a value of key and value, not `{value}`"
+            ));
         };
-        match record.function.as_str() {
+        let argument =
+            || self.stored(&key, value).ok_or_else(|| format!("`{function}` needs a value"));
+        match function.as_str() {
             "get" | "read" | "r" => Ok(kv::Input::Get { key }),
-            "put" | "write" | "w" | "set" => Ok(kv::Input::put(key, argument()?)),
-            "append" => Ok(kv::Input::append(key, argument()?)),
+            "put" | "write" | "w" | "set" => Ok(kv::Input::put(&key, argument()?)),
+            "append" => {
+                self.note_append(&key);
+                Ok(kv::Input::append(&key, argument()?))
+            }
             "delete" | "del" | "remove" => Ok(kv::Input::Delete { key }),
             "cas" | "compare-and-set" | "compare-and-swap" => {
-                let (expected, new) = pair(&value, &record.function)?;
-                let text = |Token(value)| (!value.is_nil()).then(|| value.to_string());
-                let new =
-                    text(new).ok_or("`cas` needs a new value: `delete` makes a key absent")?;
-                Ok(kv::Input::Cas { key, expected: text(expected), new })
+                let (Token(expected), Token(new)) = pair(value, function)?;
+                let expected = self.stored(&key, &expected);
+                let new = self
+                    .stored(&key, &new)
+                    .ok_or("`cas` needs a new value: `delete` makes a key absent")?;
+                Ok(kv::Input::Cas { key, expected, new })
             }
             _ => Err(unknown(record, "get, put, append, cas, delete")),
         }
@@ -256,12 +233,7 @@ impl Vocabulary for Store {
 
     fn output(&self, input: &kv::Input, record: &Record) -> Result<Answer<Self>, String> {
         Ok(Answer::Is(match input {
-            kv::Input::Get { .. } => {
-                // Only an invocation must contain the key.
-                let (_, value) =
-                    Self::split(record).unwrap_or((String::new(), record.value.clone()));
-                kv::Output::Value((!value.is_nil()).then(|| value.to_string()))
-            }
+            kv::Input::Get { key } => kv::Output::Value(self.stored(key, &record.value)),
             kv::Input::Put { .. } | kv::Input::Append { .. } => kv::Output::Written,
             kv::Input::Cas { .. } => {
                 kv::Output::Swapped(!matches!(record.value.outcome(), Value::Bool(false)))

@@ -50,10 +50,10 @@ mod guarantees;
 
 use crate::checker::{Checker, Options};
 use crate::finding::{Budget, Finding, Report, Unknown, Witness};
+use crate::keys::read_keyed;
 use crate::memory::{Access, Memory, MemoryHistory, MemoryOperation, Words};
 use crate::record::{Place, ReadError, Records, Value};
 use crate::shown::drawn;
-use crate::vocabulary::read_history;
 
 pub use guarantees::{Guarantee, Guarantees};
 
@@ -169,7 +169,7 @@ fn judge(records: &mut Records<'_>, options: &Options) -> Result<Report, ReadErr
         })?,
     };
     let initial = options.initial.clone().unwrap_or_default();
-    let history = read_history(records, &Words)?;
+    let history = read_keyed(records, &Words)?;
     let settings = Settings { guarantees, versions, initial };
     let report = check(&history, &settings, options.budget);
     Ok(drawn(report, &history, options, Access::describe))

@@ -68,6 +68,7 @@ mod words;
 
 use crate::checker::{Checker, Options};
 use crate::finding::{Budget, Finding, Happening, Report, Unknown, Witness};
+use crate::keys;
 use crate::picture::Picture;
 use crate::record::{Place, ReadError, Records};
 
@@ -108,7 +109,6 @@ fn judge_family(
     registers: bool,
 ) -> Result<Report, ReadError> {
     options.only_settings(&[])?;
-    let at_start = |message: String| ReadError::new(Place { line: 1, column: 1 }, message);
     let level = match &options.consistency {
         None => Rule::Serializable.with(Order::RealTime),
         Some(name) => Level::named(name).ok_or_else(|| {
@@ -118,6 +118,22 @@ fn judge_family(
             ))
         })?,
     };
+    let mut records = keys::with_keys(records, &read::is_transaction).peekable();
+    // The key of a single read or write is one of the database. The key of a whole transaction names a database.
+    if matches!(records.peek(), Some(Ok(first)) if first.key.is_some() && read::has_steps(first)) {
+        return keys::judge_each(&mut records, &read::is_transaction, &mut |part| {
+            judge_database(part, options, registers, level)
+        });
+    }
+    judge_database(&mut records, options, registers, level)
+}
+
+fn judge_database(
+    records: &mut Records<'_>,
+    options: &Options,
+    registers: bool,
+    level: Level,
+) -> Result<Report, ReadError> {
     let mut names = Names::new();
     let family = match &options.initial {
         initial if registers => {
@@ -142,6 +158,11 @@ fn judge_family(
         report.picture = Some(Box::new(Picture::of_finding(&report.finding, shown)));
     }
     Ok(report)
+}
+
+/// Returns an error about the options, or about the file as a whole.
+fn at_start(message: String) -> ReadError {
+    ReadError::new(Place { line: 1, column: 1 }, message)
 }
 
 /// Judges a history at one level. The report also names the strongest levels that the history

@@ -26,6 +26,23 @@ pub(crate) fn read(
     reader.finish()
 }
 
+/// The functions of a single read or write, which is a transaction of one step.
+const SINGLE: [&str; 7] = ["r", "read", "get", "w", "write", "put", "append"];
+
+/// Whether an invocation has the form of a transaction: a list of steps, or a single read or write with a key.
+pub(super) fn is_transaction(record: &Record) -> bool {
+    has_steps(record) || (record.key.is_some() && SINGLE.contains(&record.function.as_str()))
+}
+
+/// Whether the value of a record is a list of steps such as `[r x nil]`.
+pub(super) fn has_steps(record: &Record) -> bool {
+    let is_step = |step: &Value| match step.list() {
+        Some([function, _key, ..]) => function.name().is_some_and(|name| SINGLE.contains(&name)),
+        _ => false,
+    };
+    record.value.list().is_some_and(|steps| !steps.is_empty() && steps.iter().all(is_step))
+}
+
 struct Reader {
     history: Transactions,
     /// By process: its open transaction, with the steps that it asked for.

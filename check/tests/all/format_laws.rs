@@ -31,7 +31,11 @@ fn value(is_edn: bool) -> impl Strategy<Value = Value> {
         };
         prop_oneof![
             prop::collection::vec(inner.clone(), 0..4).prop_map(Value::List),
-            prop::collection::vec((key, inner), 0..3).prop_map(Value::Map),
+            prop::collection::vec((key, inner), 0..3).prop_map(|mut entries| {
+                // The readers sort the entries of a map.
+                entries.sort();
+                Value::Map(entries)
+            }),
         ]
     })
 }
@@ -67,7 +71,9 @@ fn record(is_edn: bool) -> impl Strategy<Value = Record> {
 
 /// Returns records with times that never go back. Their places are those in a file with one record per line.
 fn history(is_edn: bool) -> impl Strategy<Value = Vec<Record>> {
-    prop::collection::vec((record(is_edn), 0..1_000u64), 1..6).prop_map(|steps| {
+    // In EDN the order of the file counts, so the reader moves equal times apart.
+    let shortest_step = u64::from(is_edn);
+    prop::collection::vec((record(is_edn), shortest_step..1_000), 1..6).prop_map(|steps| {
         let mut time = 0;
         let number = |(index, (mut record, step)): (usize, (Record, u64))| {
             time += step;
@@ -115,7 +121,7 @@ fn json(value: &Value) -> String {
     let quoted = |text: &str| serde_json::Value::from(text).to_string();
     match value {
         Value::Nil => "null".to_owned(),
-        Value::Bool(_) | Value::Int(_) => value.to_string(),
+        Value::Bool(_) | Value::Int(_) | Value::Number(_) => value.to_string(),
         Value::Text(text) | Value::Keyword(text) => quoted(text),
         Value::List(list) => {
             format!("[{}]", list.iter().map(json).collect::<Vec<_>>().join(","))

@@ -63,7 +63,7 @@ fn jepsens_edn() {
             "10 3 invoke cas [1 2]",
             // Workers read their clocks early, so the order of the file counts.
             "11 3 ok cas [1 2]",
-            "12 4 fail read {x 1, y 2.5} ([no-client refused \"it\"])",
+            "12 4 fail read {y 2.5, x 1} ([no-client refused \"it\"])",
         ]
     );
 }

@@ -164,3 +164,115 @@ fn a_reply_may_name_the_outcome_of_a_cas() {
     assert_eq!(verdict("kv", &text.replace("OUTCOME", "false")), "holds");
     assert_eq!(verdict("kv", &text.replace("OUTCOME", "true")), "violated");
 }
+
+/// The verdict on a write of one value and a read of another.
+fn read_after_write(model: &str, written: &str, read: &str) -> &'static str {
+    let write = format!("0 invoke write [k {written}]\n0 ok write [k {written}]");
+    verdict(model, &format!("{write}\n1 invoke read [k nil]\n1 ok read [k {read}]"))
+}
+
+#[test]
+fn equal_values_are_equal_however_they_are_written() {
+    for model in ["register", "kv", "causal", "sessions", "rw-register"] {
+        for (written, read) in [
+            ("0.00001", "1e-05"),
+            ("1.5", "1.50M"),
+            ("-3/2", "-15E-1"),
+            ("1/3", "2/6"),
+            ("100", "1.0e2"),
+            ("0", "-0.0"),
+            ("18446744073709551616N", "1.8446744073709551616e19"),
+            ("1e300", "10e299"),
+            ("{:a 1, :b 2}", "{:b 2.0, :a 1}"),
+            ("#{1 2}", "#{2 1}"),
+        ] {
+            assert_eq!(read_after_write(model, written, read), "holds", "{model} {written} {read}");
+        }
+        for (written, read) in [
+            ("1.5", "\"1.5\""),
+            ("\"1\"", "1"),
+            ("\"1.5\"", "\"1.50\""),
+            ("0.1", "0.10000000000000001"),
+            ("1.5", "-1.5"),
+            ("1e300", "1e301"),
+            ("[1 2]", "[2 1]"),
+        ] {
+            let found = read_after_write(model, written, read);
+            assert_eq!(found, "violated", "{model} {written} {read}");
+        }
+    }
+}
+
+#[test]
+fn a_store_appends_numbers_as_text() {
+    let text = "0 invoke put [k 1]\n0 ok put [k 1]\n0 invoke append [k 2]\n0 ok append [k 2]
+        0 invoke get [k nil]\n0 ok get [k \"12\"]";
+    assert_eq!(verdict("kv", text), "holds");
+}
+
+/// Lines such as `add [7 2]` or `read [7 nil] -> [7 2]`, as operations of one process.
+fn in_turn(operations: &[&str]) -> String {
+    let mut text = String::new();
+    for operation in operations {
+        let (function, values) = operation.split_once(' ').unwrap();
+        let (asked, answer) = values.split_once(" -> ").unwrap_or((values, values));
+        writeln!(text, "0 invoke {function} {asked}\n0 ok {function} {answer}").unwrap();
+    }
+    text
+}
+
+#[test]
+fn every_checker_keeps_independent_keys_apart() {
+    let amounts = ["add [7 5]", "add [8 2]", "read [7 nil] -> [7 5]", "read [8 nil] -> [8 LAST]"];
+    let writes =
+        ["write [7 5]", "write [8 2]", "read [7 nil] -> [7 5]", "read [8 nil] -> [8 LAST]"];
+    let sets = ["add [7 5]", "add [8 2]", "read [7 nil] -> [7 [5]]", "read [8 nil] -> [8 [LAST]]"];
+    let banks = [
+        "read [7 nil] -> [7 {a 9}]",
+        "read [8 nil] -> [8 {a 2, b 0}]",
+        "transfer [8 {from a, to b, amount 2}]",
+        "read [8 nil] -> [8 {a 0, b LAST}]",
+    ];
+    let transactions = [
+        "txn [8 [[w x 2]]]",
+        "txn [7 [[w x 5]]]",
+        "txn [7 [[r x nil]]] -> [7 [[r x 5]]]",
+        "txn [8 [[r x nil]]] -> [8 [[r x LAST]]]",
+    ];
+    for (model, consistency, operations) in [
+        ("counter", Some("bounds"), amounts),
+        ("monotonic", None, writes),
+        ("causal", None, writes),
+        ("sessions", None, writes),
+        ("set-full", None, sets),
+        ("bank", None, banks),
+        ("multi-register", None, transactions),
+        ("rw-register", None, transactions),
+    ] {
+        let options = Options { consistency: consistency.map(String::from), ..Options::default() };
+        for (last, expected) in [("2", "holds"), ("1", "violated")] {
+            let text = in_turn(&operations).replace("LAST", last);
+            let judged = judge(model, options.clone(), &text).unwrap();
+            assert_eq!(judged.verdict(), expected, "{model}: {}", judged.text());
+        }
+    }
+}
+
+#[test]
+fn the_key_of_a_violation_is_named_and_an_unchecked_key_is_no_pass() {
+    let checked = ["add [7 5]", "read [7 nil] -> [7 [5]]", "add [8 2]"];
+    assert_eq!(verdict("set-full", &in_turn(&checked)), "unknown");
+    let text = in_turn(&checked) + &in_turn(&["read [8 nil] -> [8 []]"]);
+    let judged = judge("set-full", Options::default(), &text).unwrap();
+    assert_eq!(judged.summary().explanation.unwrap().key, Some("8"));
+    assert!(judged.text().contains("on the independent key 8"), "{}", judged.text());
+}
+
+#[test]
+fn a_fault_between_two_operations_is_named_in_the_legend() {
+    let text =
+        "0 invoke write 1\n0 ok write 1\n:nemesis info kill :majority\n:nemesis info start :all
+        1 invoke read nil\n1 ok read nil";
+    let shown = judge("register", Options::default(), text).unwrap().text();
+    assert!(shown.contains("fault  kill majority  2ns to 3ns"), "{shown}");
+}

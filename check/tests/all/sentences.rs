@@ -118,14 +118,15 @@ fn what_did_nothing_is_not_to_blame() {
 }
 
 #[test]
-fn the_values_of_a_store_are_text() {
+fn the_values_of_a_store_are_text_unless_a_number_is_put() {
     for lines in [
         ["put \"a\"", "get null \"a\""],
-        ["put 1", "get null \"1\""],
+        ["append 1", "get null \"1\""],
         ["append \"ab\"", "get null \"ab\""],
     ] {
         assert_eq!(judge("kv", &lines).verdict(), "holds", "{lines:?}");
     }
+    assert_eq!(judge("kv", &["put 1", "get null \"1\""]).verdict(), "violated");
 }
 
 /// Each of these operations may have taken effect before any of the others, or never.

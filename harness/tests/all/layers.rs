@@ -49,6 +49,7 @@ const CHECK: Layers = &[
     "finding",
     "online",
     "checker",
+    "keys",
     "shown",
     "memory",
     "aggregates",

@@ -356,7 +356,8 @@ fn backed(small: &Small, report: &Report, numbers: &[usize], level: &str) {
             assert!(steps.all(|step| matches!(step, Step::Write(..))), "{report}");
         }
         Finding::Violated(explanation) => minimal(small, explanation, numbers, level),
-        Finding::Holds(Witness::Orders(_) | Witness::Writes(_)) | Finding::Unknown(_) => {
+        Finding::Holds(Witness::Orders(_) | Witness::Writes(_) | Witness::EachKey(_))
+        | Finding::Unknown(_) => {
             panic!("{report}")
         }
     }

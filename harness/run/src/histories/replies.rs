@@ -80,7 +80,7 @@ fn plain(value: &Value) -> record::Value {
         Value::Null => record::Value::Nil,
         Value::Bool(value) => record::Value::Bool(*value),
         Value::Int(number) | Value::Id(_, number) => i64::try_from(*number)
-            .map_or_else(|_| record::Value::Text(number.to_string()), record::Value::Int),
+            .map_or_else(|_| record::Value::Number(number.to_string()), record::Value::Int),
         Value::Text(text) => record::Value::Text(text.clone()),
         Value::List(list) => record::Value::List(list.iter().map(plain).collect()),
         Value::Map(entries) => {

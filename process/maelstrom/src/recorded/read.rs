@@ -156,6 +156,8 @@ fn to_json(value: &Value) -> Json {
         Value::Nil => Json::Null,
         Value::Bool(value) => json!(value),
         Value::Int(number) => json!(number),
+        // JSON has no ratios such as 1/3, so these stay texts.
+        Value::Number(number) => crate::numbers::parse(number).unwrap_or_else(|_| json!(number)),
         Value::Text(text) | Value::Keyword(text) => json!(text),
         Value::List(list) => list.iter().map(to_json).collect(),
         Value::Map(entries) => {
