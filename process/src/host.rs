@@ -1,12 +1,13 @@
 //! What happens before and after a run of programs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_run::histories::Judgement;
-use orrery_run::protocol::host::{Host, Hosting, Observed, Tape};
+use orrery_run::protocol::host::{Host, Hosting, Observed, Sources, Tape};
 use orrery_run::protocol::{Definition, erased};
 use orrery_run::spec::Case;
 use orrery_run::verdict::{Failure, FailureKind, Report};
@@ -28,7 +29,7 @@ use crate::node::Stage;
 use crate::parameters::Parameters;
 use crate::program::{Command, Mode, Program};
 use crate::real_time::RealTime;
-use crate::{AT_LIMIT, lock, phases, probe, silence};
+use crate::{AT_LIMIT, lock, phases, probe, silence, sources};
 
 /// A node on real sockets ends beyond so many names, so that no peer can fill the memory with them.
 const SERVED_NAMES: usize = 1_000_000;
@@ -207,10 +208,34 @@ impl Host for Processes {
         Ok(Hosting { is_real_time: run.is_real_time(), workload, remarks })
     }
 
-    fn fingerprint(&self, case: &Case) -> Result<Option<u128>, String> {
-        let mut programs = self.run_of(case)?.programs;
-        programs.dedup_by(|one, other| Arc::ptr_eq(one, other));
-        Ok(Some(crate::fingerprint::of(&programs, self.parameters.checker()?.as_ref())))
+    fn sources(&self, case: &Case) -> Result<Sources, String> {
+        let mut all = Sources::default();
+        for program in self.run_of(case)?.programs {
+            match program.module {
+                Some(digest) => _ = all.modules.insert(digest),
+                None => sources::add_command(&mut all, &program.command.launch.command),
+            }
+        }
+        if let Some(checker) = self.parameters.checker()? {
+            sources::add_command(&mut all, &checker.launch.command);
+        }
+        let Parameters { readable, checker_readable, .. } = &self.parameters;
+        for path in readable.iter().chain(checker_readable).flatten() {
+            sources::add_path(&mut all, path.clone());
+        }
+        Ok(all)
+    }
+
+    fn confine(&self, case: &mut Case, paths: &[PathBuf]) -> bool {
+        let nodes = NodeId::all(case.nodes).filter_map(|node| self.parameters.command(node).ok());
+        let mut readable = BTreeSet::from_iter(paths.iter().cloned());
+        for command in nodes.chain(self.parameters.checker().ok().flatten()) {
+            readable.extend(sources::installation(&command.launch.command));
+        }
+        let readable: Vec<_> = readable.iter().map(|path| path.to_string_lossy()).collect();
+        case.parameters["readable"] = serde_json::json!(readable);
+        case.parameters["checker_readable"] = serde_json::json!(readable);
+        true
     }
 
     fn needs_whole_runs(&self) -> bool {

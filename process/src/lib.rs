@@ -33,7 +33,6 @@ mod definition;
 mod effects;
 mod exchanges;
 mod figure;
-mod fingerprint;
 mod from_replies;
 mod groups;
 mod host;
@@ -59,6 +58,7 @@ pub mod replay;
 mod replies;
 mod silence;
 mod slips;
+mod sources;
 #[doc(hidden)]
 pub mod starter;
 #[doc(hidden)]

@@ -7,7 +7,7 @@ use orrery_kernel::crash;
 use orrery_linux::Spec;
 use orrery_maelstrom::Extent;
 use orrery_run::histories::Judgement;
-use orrery_run::protocol::host::{Host, Hosting, Observed, Tape};
+use orrery_run::protocol::host::{Host, Hosting, Observed, Sources, Tape};
 use orrery_run::protocol::{Definition, erased};
 use orrery_run::spec::motif::Motif;
 use orrery_run::spec::{Case, Never};
@@ -32,7 +32,7 @@ use crate::checker::Checker;
 use crate::judges::Judges;
 use crate::monitors::{ELECTION_SAFETY, PROGRAMS_DO_NOT_FAIL, require};
 use crate::parameters::Words;
-use crate::{AT_LIMIT, fingerprint, lock, phases};
+use crate::{AT_LIMIT, lock, phases, sources};
 
 /// The kernel times out each stream by itself, and an idle one outlasts any partition.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -111,7 +111,7 @@ impl Host for Machines {
         Ok(Hosting { is_real_time: false, workload: judges.name(), remarks })
     }
 
-    fn fingerprint(&self, case: &Case) -> Result<Option<u128>, String> {
+    fn sources(&self, case: &Case) -> Result<Sources, String> {
         let parameters = &self.parameters;
         let mut commands = BTreeSet::new();
         for node in NodeId::all(case.nodes) {
@@ -122,8 +122,13 @@ impl Host for Machines {
         commands.extend(
             parameters.client.clone().map(|client| (client, parameters.client_folder.as_deref())),
         );
-        let checker = parameters.common.checker()?;
-        let mut digest = checker.map_or(0, |it| fingerprint::of_words(&it.launch.command));
+        let mut all = Sources::default();
+        if let Some(checker) = parameters.common.checker()? {
+            sources::add_command(&mut all, &checker.launch.command);
+        }
+        for path in parameters.common.readable.iter().flatten() {
+            sources::add_path(&mut all, path.clone());
+        }
         for (command, folder) in commands {
             let words = Words::List(software::words(&command).map(String::from).collect());
             let mut words = words.as_command(folder)?;
@@ -132,9 +137,10 @@ impl Host for Machines {
                 !(word.starts_with('/') && command.contains(word))
                     || std::path::Path::new(word).is_file()
             });
-            digest = digest.rotate_left(1) ^ fingerprint::of_words(&words);
+            sources::add_command(&mut all, &words);
+            sources::add_path(&mut all, folder.unwrap_or(".").into());
         }
-        Ok(Some(digest))
+        Ok(all)
     }
 
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {

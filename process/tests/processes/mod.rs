@@ -25,6 +25,7 @@ mod real;
 mod real_folders;
 mod replies;
 mod restarts;
+mod resumed;
 mod runtimes;
 mod saved;
 mod service;

@@ -102,9 +102,6 @@ fn progress_files_are_refused_after_an_imported_module_has_changed() {
         2,
         &["different versions"],
     );
-    // Files of earlier releases lack the key.
-    folder.run(r#"sed 's/"program":"[0-9a-f]*",//' hunt.json > old; mv old hunt.json"#, 0, &[]);
-    folder.run(hunt, 3, &["does not say which version"]);
 }
 
 #[test]

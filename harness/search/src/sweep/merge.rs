@@ -7,6 +7,7 @@ use orrery_run::files::write_atomically;
 use orrery_run::text::shell_path;
 use orrery_sim::internal::sort_by_key;
 
+use super::program::ProgramFiles;
 use super::progress::{ProgressError, Reader, first_line, is_written, line};
 use super::report::{SweepReport, SweepResults, Totals};
 use super::{Shard, SweepHeader};
@@ -98,9 +99,11 @@ fn add_up(
     executable: &str,
 ) -> Result<(), ProgressError> {
     let failed = |error: io::Error| ProgressError(format!("cannot write the merged file: {error}"));
-    let program =
-        ranges.iter().flat_map(|range| &range.parts).find_map(|(_, part)| part.program.as_deref());
-    out.write_all(first_line(header, program).map_err(failed)?.as_bytes()).map_err(failed)?;
+    let mut program = ProgramFiles::default();
+    for (_, part) in ranges.iter().flat_map(|range| &range.parts) {
+        program.0.extend(part.program.0.clone());
+    }
+    out.write_all(first_line(header, &program).map_err(failed)?.as_bytes()).map_err(failed)?;
     for at in 0..ranges.len() {
         let range = &mut ranges[at];
         let count = range.parts.len();
@@ -159,15 +162,14 @@ fn ranges(paths: &[PathBuf], executable: &str) -> Result<Vec<Range>, ProgressErr
                 first.display()
             )));
         }
-        if let Some((first, known)) = parts.iter().find(|(_, known)| known.program.is_some())
-            && reader.program.is_some()
-            && reader.program != known.program
-        {
-            return Err(ProgressError(format!(
-                "{} and {} have runs of different versions of the program: sweep all parts with the same one",
-                first.display(),
-                path.display()
-            )));
+        for (other, known) in &parts {
+            if let Some(name) = known.program.conflict_with(&reader.program) {
+                return Err(ProgressError(format!(
+                    "{} and {} have runs of different versions of the program: {name} differs. Sweep all parts with the same one",
+                    other.display(),
+                    path.display()
+                )));
+            }
         }
         parts.push((path.clone(), reader));
     }

@@ -9,6 +9,7 @@ mod merge;
 mod migrate;
 mod outcome;
 mod planned;
+mod program;
 mod progress;
 mod properties;
 pub(crate) mod report;
@@ -38,6 +39,7 @@ pub use groups::FailureGroup;
 pub use merge::{merge, merge_results};
 pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
 pub use planned::{PlannedFault, run_with_faults};
+pub use program::ProgramFiles;
 pub use progress::{ProgressError, is_progress};
 pub use properties::PropertyOfRuns;
 pub use report::{
@@ -86,7 +88,9 @@ pub struct Sweep<'a> {
     header: SweepHeader,
     totals: Totals,
     file: Option<Writer>,
-    program: Option<String>,
+    program: ProgramFiles,
+    /// Whether the program can have changed although its files have not.
+    may_have_changed: bool,
     must_stop: &'a (dyn Fn() -> bool + Sync),
 }
 
@@ -110,7 +114,8 @@ impl<'a> Sweep<'a> {
             header,
             totals,
             file: None,
-            program: None,
+            program: ProgramFiles::default(),
+            may_have_changed: false,
             must_stop: &|| false,
         }
     }
@@ -121,10 +126,11 @@ impl<'a> Sweep<'a> {
         Self { must_stop, ..self }
     }
 
-    /// Sets a fingerprint of the code under test. [`kept_in`](Self::kept_in) then stores it, and refuses a file with another.
+    /// Sets the files of the code under test. [`kept_in`](Self::kept_in) then stores their digests, and refuses a file
+    /// with others. If the code `may_have_changed` in a way that they do not show, the stored runs are made again.
     #[must_use]
-    pub fn of_program(self, program: Option<String>) -> Self {
-        Self { program, ..self }
+    pub fn of_program(self, program: ProgramFiles, may_have_changed: bool) -> Self {
+        Self { program, may_have_changed, ..self }
     }
 
     /// Sets the [arguments](SweepHeader::arguments) that continue the sweep, for [`kept_in`](Self::kept_in) to store.
@@ -132,11 +138,6 @@ impl<'a> Sweep<'a> {
     pub fn continued_by(mut self, arguments: Option<String>) -> Self {
         self.header.arguments = arguments;
         self
-    }
-
-    /// Whether the code has a fingerprint, but the progress file was begun without one.
-    pub fn has_runs_of_unknown_program(&self) -> bool {
-        self.file.as_ref().is_some_and(|file| file.lacks_program)
     }
 
     /// Keeps each run in a progress file, and continues after the runs that are already in it. `what` is the scenario
@@ -155,12 +156,13 @@ impl<'a> Sweep<'a> {
         self.header.what = what;
         self.header.text = text;
         let has_upgrades = self.case.new_version.is_some();
-        let is_outdated = |run: &Run| has_upgrades && !migrate::tells_of_new_version(run);
+        let is_outdated = |run: &Run| {
+            self.may_have_changed || (has_upgrades && !migrate::tells_of_new_version(run))
+        };
         let (header, totals) = (&self.header, &mut self.totals);
-        let file =
-            Writer::open(path, header, self.program.as_deref(), &is_outdated, &mut |outcome| {
-                totals.add(header, outcome);
-            })?;
+        let file = Writer::open(path, header, &self.program, &is_outdated, &mut |outcome| {
+            totals.add(header, outcome);
+        })?;
         self.file = Some(file);
         Ok(self)
     }

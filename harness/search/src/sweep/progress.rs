@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::SweepHeader;
 use super::outcome::FORMAT;
+use super::program::ProgramFiles;
 use super::properties::Run;
 
 /// The first bytes of a progress file.
@@ -61,14 +62,14 @@ pub(super) fn line<T: Serialize>(value: &T) -> io::Result<String> {
     Ok(line)
 }
 
-/// The first line of a file: the header, and the fingerprint of the code under test if it has one.
-pub(super) fn first_line(header: &SweepHeader, program: Option<&str>) -> io::Result<String> {
+/// The first line of a file: the header, and the files of the code under test if it has any.
+pub(super) fn first_line(header: &SweepHeader, program: &ProgramFiles) -> io::Result<String> {
     #[derive(Serialize)]
     struct First<'a> {
         #[serde(flatten)]
         header: &'a SweepHeader,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        program: Option<&'a str>,
+        #[serde(skip_serializing_if = "ProgramFiles::is_empty")]
+        program: &'a ProgramFiles,
     }
     line(&First { header, program })
 }
@@ -91,8 +92,8 @@ pub(super) struct Reader {
     path: String,
     file: BufReader<File>,
     pub header: SweepHeader,
-    /// The fingerprint of the code under test.
-    pub program: Option<String>,
+    /// The files of the code under test.
+    pub program: ProgramFiles,
     /// The current line. Its end may not have been written yet.
     line: Vec<u8>,
     /// The properties of the last run read.
@@ -168,12 +169,13 @@ fn no_progress(path: &Path) -> ProgressError {
     ))
 }
 
-fn header(path: &Path, text: &str) -> Result<(SweepHeader, Option<String>), ProgressError> {
+fn header(path: &Path, text: &str) -> Result<(SweepHeader, ProgramFiles), ProgressError> {
     #[derive(Deserialize)]
     struct Version {
         orrery_sweep: u32,
         engine: String,
-        program: Option<String>,
+        #[serde(default)]
+        program: ProgramFiles,
     }
     let version: Version = serde_json::from_str(text).map_err(|_| no_progress(path))?;
     if version.orrery_sweep != FORMAT {
@@ -196,8 +198,6 @@ fn header(path: &Path, text: &str) -> Result<(SweepHeader, Option<String>), Prog
 pub(super) struct Writer {
     path: String,
     file: File,
-    /// Whether the file was begun without the fingerprint that the code has.
-    pub lacks_program: bool,
 }
 
 impl Writer {
@@ -206,7 +206,7 @@ impl Writer {
     pub(super) fn open(
         path: &Path,
         header: &SweepHeader,
-        program: Option<&str>,
+        program: &ProgramFiles,
         is_outdated: &dyn Fn(&Run) -> bool,
         add: &mut dyn FnMut(Run),
     ) -> Result<Self, ProgressError> {
@@ -225,22 +225,22 @@ impl Writer {
         // A device or a pipe contains no runs from which to continue.
         if !file.metadata().map_err(failed)?.is_file() {
             begin(&mut file)?;
-            return Ok(Self { path: path.display().to_string(), file, lacks_program: false });
+            return Ok(Self { path: path.display().to_string(), file });
         }
         if !lock_file(&file) {
             return Err(ProgressError::in_use(path));
         }
-        let mut lacks_program = false;
         match Reader::open(path)? {
             None => {
                 file.set_len(0).map_err(failed)?;
                 begin(&mut file)?;
             }
             Some(mut reader) => {
-                lacks_program = reader.program.as_deref() != program;
-                if lacks_program && reader.program.is_some() && reader.header.what == header.what {
+                if reader.header.what == header.what
+                    && let Some(name) = program.changed_since(&reader.program)
+                {
                     return Err(ProgressError(format!(
-                        "{} has runs of another version of the program. Name another file, or remove it to start over",
+                        "{} has runs of another version of the program: {name} has changed. Name another file, or remove it to start over",
                         path.display()
                     )));
                 }
@@ -258,7 +258,7 @@ impl Writer {
                 file.set_len(kept).map_err(failed)?;
             }
         }
-        Ok(Self { path: path.display().to_string(), file, lacks_program })
+        Ok(Self { path: path.display().to_string(), file })
     }
 
     /// Appends complete lines.

@@ -8,15 +8,17 @@ use std::time::Duration;
 use orrery_run::files::{NewFiles, lock_file, write_atomically};
 use orrery_scenarios::Token;
 use orrery_search::hunt::Coverage;
+use orrery_search::sweep::ProgramFiles;
 use orrery_search::sweep::{ProgressError, Shard};
 use same_file::Handle;
 use serde::{Deserialize, Serialize};
 
 use super::{SearchSpace, report};
 use crate::args::Hunt;
+use crate::fingerprint::{self, Fingerprint};
 use crate::output::Output;
 use crate::output_files::cannot_write;
-use crate::{Cli, CliError, fingerprint};
+use crate::{Cli, CliError};
 
 const FORMAT: u32 = 1;
 /// The number of worlds whose programs the file knows.
@@ -30,9 +32,9 @@ struct File {
     orrery_hunt: u32,
     /// Everything that decides the campaigns, except for the limits.
     hunt: Vec<String>,
-    /// The fingerprint of the user's code, if the hunt runs any.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    program: Option<String>,
+    /// The files of the user's code, if the hunt runs any.
+    #[serde(default, skip_serializing_if = "ProgramFiles::is_empty")]
+    program: ProgramFiles,
     coverage: Coverage,
 }
 
@@ -66,7 +68,10 @@ impl<'a> Progress<'a> {
         let path = arguments.progress.as_deref();
         // `--vary` can give the worlds different programs.
         let worlds = (0..WORLDS).filter_map(|seed| space.worlds.draw(seed).ok());
-        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &space.subject, worlds))?;
+        let Fingerprint { files: program, may_have_changed } = match path {
+            Some(path) => fingerprint::of(cli, &space.subject, worlds, path)?,
+            None => Fingerprint::default(),
+        };
         let mut file = File { orrery_hunt: FORMAT, hunt, program, coverage: Coverage::default() };
         let mut reserved = NewFiles::default();
         let locked = path.map(|path| lock(path, &mut reserved)).transpose()?.flatten();
@@ -86,20 +91,22 @@ impl<'a> Progress<'a> {
                     "belongs to a hunt with other scenarios, settings, seed or shard",
                 ));
             }
-            if saved.program.is_some() && saved.program != file.program {
-                return Err(refuse("belongs to a hunt in another version of the program"));
+            if let Some(name) = file.program.changed_since(&saved.program) {
+                return Err(refuse(&format!(
+                    "belongs to a hunt in another version of the program: {name} has changed"
+                )));
             }
-            if saved.program != file.program {
-                fingerprint::note_unknown(path);
+            if may_have_changed {
+                fingerprint::explain_repetition(path);
+            } else {
+                if !arguments.json && !arguments.quiet {
+                    let extent = report::extent(&saved.coverage);
+                    Output::aside(&format!("{} has {extent}", path.display()));
+                }
+                file.coverage = saved.coverage;
             }
-            if !arguments.json && !arguments.quiet {
-                Output::aside(&format!(
-                    "{} has {}",
-                    path.display(),
-                    report::extent(&saved.coverage)
-                ));
-            }
-            file.coverage = saved.coverage;
+            // The outputs of the hunt's first part must not count as new files in its third.
+            file.program = saved.program;
         }
         let mut progress = Self { path, file, locked, saved_at: Duration::ZERO };
         // A file that cannot be written is reported before the search.

@@ -204,14 +204,14 @@ fn resumed<'a>(
     let is_silent = arguments.json || arguments.quiet;
     let sweep = sweep.continued_by(typed_arguments(arguments, resolved));
     let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
-    let program = fingerprint::of(cli, &resolved.subject, [resolved.case.clone()])?;
-    let sweep = sweep.of_program(program).kept_in(
+    let program = fingerprint::of(cli, &resolved.subject, [resolved.case.clone()], path)?;
+    let sweep = sweep.of_program(program.files, program.may_have_changed).kept_in(
         path,
         token.without_seed(),
         token.scenario_digits().into(),
     )?;
-    if sweep.has_runs_of_unknown_program() {
-        fingerprint::note_unknown(path);
+    if program.may_have_changed {
+        fingerprint::explain_repetition(path);
     }
     if 0 < sweep.done() && !is_silent {
         let (done, all) = (grouped(sweep.done()), grouped(sweep.header().runs()));

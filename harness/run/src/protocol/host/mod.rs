@@ -2,7 +2,8 @@
 
 mod real_time;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use orrery_sim::borrowed::HistoryRef;
@@ -24,12 +25,16 @@ pub trait Host {
     /// If the case names no program.
     fn hosting(&self, case: &Case) -> Result<Hosting, String>;
 
-    /// A digest of the code of the programs that `case` runs, if it is known.
+    /// Where the code and the data of the programs are that `case` runs.
     ///
     /// # Errors
     /// If the case names no program.
-    fn fingerprint(&self, _case: &Case) -> Result<Option<u128>, String> {
-        Ok(None)
+    fn sources(&self, case: &Case) -> Result<Sources, String>;
+
+    /// Changes `case` so that its programs can read only `paths` and installed software. Returns false, and changes
+    /// nothing, if they can read nothing but their [sources](Self::sources) anyway.
+    fn confine(&self, _case: &mut Case, _paths: &[PathBuf]) -> bool {
+        false
     }
 
     /// Writes into `case` what its parameters stand for, and returns the definition for this one run. Preparing the
@@ -160,6 +165,17 @@ pub struct Observed {
     pub entries: usize,
     /// What happened, in a form that the host chooses.
     pub facts: Sequence<Arc<str>>,
+}
+
+/// The code and the data of some programs.
+#[derive(Clone, Debug, Default)]
+pub struct Sources {
+    /// The files that their commands name.
+    pub files: BTreeSet<PathBuf>,
+    /// The folders in which they find further modules and data.
+    pub folders: BTreeSet<PathBuf>,
+    /// The digests of modules in WebAssembly, which can open no file of this machine.
+    pub modules: BTreeSet<u128>,
 }
 
 /// How the programs of a case run.
