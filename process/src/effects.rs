@@ -92,6 +92,12 @@ impl ProcessNode {
             (Some(_), Some(Address::Client(client))) if self.program().command.is_lenient => {
                 self.reply(client, line, ctx)?;
             }
+            // Maelstrom delivers a line whatever known name it has as `src`.
+            (Some(Address::Node(_) | Address::Service(_)), Some(Address::Node(to)))
+                if line.src != self.name && self.program().command.is_lenient =>
+            {
+                ctx.send(to, Message::Service(intern(&line.src), body()));
+            }
             _ if line.src != self.name => {
                 let expected = format!("`{}` as `src`, the `node_id` of `init`", self.name);
                 return Err(Breach::new("wrote in the name of another", expected));

@@ -90,7 +90,7 @@ impl<R> fmt::Debug for Config<R> {
 pub(crate) enum Message {
     /// Between two programs.
     Peer(Body),
-    /// To or from the service of this name.
+    /// To or from the service of this name. Under Maelstrom's rules, also from a program that writes in this name.
     Service(&'static str, Body),
     /// A request that a node passes on with its client as `src`.
     Forwarded(ClientId, Body),

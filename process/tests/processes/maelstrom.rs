@@ -109,9 +109,9 @@ fn commands_of_maelstrom_run_as_typed() {
         0,
         &["calls n0", "seed 7, 2 nodes", "seed 8"],
     );
-    folder.run(&format!("{test} --rate 0 -q"), 3, &[]);
+    folder.run(&format!("{test} --rate 0 --set as_maelstrom=false -q"), 3, &[]);
     folder.run(
-        &format!("{test} --rate 0 --nodes n1 --as-maelstrom"),
+        &format!("{test} --rate 0 --nodes n1"),
         0,
         &["0 operations completed, valid (lin-kv)"],
     );
@@ -171,4 +171,31 @@ fn check_judges_a_history_of_a_workload() {
         folder.write("history.edn", &history);
         folder.run("orrery check history.edn --model unique-ids --html page.html", code, &[part]);
     }
+}
+
+/// Each request goes to n0. That node sends it to itself in the name of n1, and then answers in the name of the node that was asked.
+const RELAY: &str = r#"
+import json, sys
+def send(src: str, dest: str, **body: object) -> None: print(json.dumps({"src": src, "dest": dest, "body": body}), flush=True)
+for message in map(json.loads, sys.stdin):
+    me, body = message["dest"], message["body"]
+    if body["type"] == "init":
+        send(me, "c0", type="init_ok", in_reply_to=1)
+    elif body["type"] == "echo":
+        send(me, "n0", type="first", request=message)
+    elif body["type"] == "first":
+        send("n1", "n0", type="second", request=body["request"])
+    else:
+        request = body["request"]
+        assert message["src"] == "n1"
+        send(request["dest"], request["src"], type="echo_ok", in_reply_to=request["body"]["msg_id"], echo=request["body"]["echo"])
+"#;
+
+#[test]
+fn the_command_of_maelstrom_lets_a_node_write_in_the_name_of_another() {
+    let folder = Folder::python("other-name");
+    folder.write("relay.py", RELAY);
+    let options = "--bin 'python3 relay.py' --node-count 2 --time-limit 1 --turns";
+    folder.run(&format!("orrery maelstrom test -w echo {options} -q"), 0, &["pass"]);
+    folder.run(&format!("orrery run maelstrom/echo {options}"), 1, &["in the name of another"]);
 }

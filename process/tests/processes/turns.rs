@@ -25,7 +25,7 @@ for text in sys.stdin:
     folder.write("node.py", &node);
 }
 
-const ECHO: &str = "orrery maelstrom test -w echo --node-count 1 --time-limit 1";
+const ECHO: &str = "orrery run maelstrom/echo --node-count 1 --time-limit 1";
 const FLUSHED: &str = "print(line, end='', flush=True)";
 
 #[test]

@@ -1,4 +1,4 @@
-//! `orrery maelstrom`: Maelstrom's command line, for the scenarios `maelstrom/*`.
+//! `orrery maelstrom`: Maelstrom's command line, for the scenarios `maelstrom/*`, with Maelstrom's rules.
 
 use std::path::Path;
 
@@ -109,6 +109,7 @@ impl Test {
     fn which(&self) -> Which {
         let mut which = self.run.which.clone();
         which.what.insert_str(0, "maelstrom/");
+        which.shorthands.as_maelstrom = true;
         let names = which.shorthands.conditions.nodes.take().unwrap_or_else(|| NODES.into());
         which.shorthands.node_names.get_or_insert(names);
         if let Some(command) =

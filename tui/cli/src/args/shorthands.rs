@@ -26,7 +26,7 @@ macro_rules! shorthands {
             turns: bool,
             /// Judge, pace and measure the test as Maelstrom does
             #[arg(long, help_heading = PROGRAM)]
-            as_maelstrom: bool,
+            pub as_maelstrom: bool,
             $(
                 #[arg(long, value_name = $value, help = $help, help_heading = MAELSTROM, hide_short_help = true)]
                 pub $field: Option<String>,
