@@ -8,14 +8,19 @@ import concurrent.futures
 import errno
 import io
 import os
+import re
 import select
 import selectors
 import sys
+import traceback
 from typing import Any, Callable, Iterable
+from weakref import WeakKeyDictionary
 
-from orrery_threads import SECOND, caller, patch, scheduler, serial_hash
+from orrery_threads import SECOND, caller, is_program, patch, scheduler, serial_hash
 
 STDIN, STDOUT, STDERR = range(3)
+# A program may be about to await a task that has just failed. One that has waited this long counts as forgotten.
+DEAD_AFTER = SECOND
 
 _open, _read, _write, _select, _set_blocking = open, os.read, os.write, select.select, os.set_blocking
 
@@ -184,6 +189,73 @@ class Future(asyncio.Future):  # type: ignore[type-arg]  # Python 3.8 cannot sub
 class Task(asyncio.Task):  # type: ignore[type-arg]
     __hash__ = serial_hash
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.add_done_callback(dead_tasks.add_task)
+
+
+class DeadTasks:
+    """The failed tasks whose exceptions nobody has asked for.
+
+    asyncio reports such a task only when the program drops it, and a pool of threads never does.
+    """
+
+    def __init__(self) -> None:
+        # The time at which each failed. A task that the program drops must remain free to report itself.
+        self.tasks: WeakKeyDictionary[Any, int] = WeakKeyDictionary()
+        self.jobs: dict[Any, int] = {}
+
+    def add_task(self, task: Any) -> None:
+        if task._log_traceback and is_mistake(task._exception):
+            self.tasks[task] = scheduler.now
+
+    def add_job(self, future: Any) -> None:
+        if is_mistake(future._exception) and not getattr(future, "_orrery_asked", False):
+            self.jobs[future] = scheduler.now
+
+    def trace(self) -> str | None:
+        """Returns the trace of one that has waited for long. It is the same in every process."""
+        for task in [task for task in self.tasks if not task._log_traceback]:
+            del self.tasks[task]
+        for future, since in [*self.tasks.items(), *self.jobs.items()]:
+            if scheduler.now - since >= DEAD_AFTER:
+                error = future._exception
+                calls = [call for call in traceback.extract_tb(error.__traceback__) if is_program(call.filename)]
+                lines = traceback.format_list(calls) + traceback.format_exception_only(type(error), error)
+                return re.sub("0x[0-9a-f]+", "0x..", "".join(lines))
+        return None
+
+    def watch_pools(self) -> None:
+        pool, future = concurrent.futures.ThreadPoolExecutor, concurrent.futures.Future
+        submit = pool.submit
+
+        def submit_watched(*args: Any, **kwargs: Any) -> Any:
+            job = submit(*args, **kwargs)
+            job.add_done_callback(self.add_job)
+            return job
+
+        def asking(method: Callable[..., object]) -> Callable[..., object]:
+            def ask(job: Any, timeout: float | None = None) -> object:
+                job._orrery_asked = True
+                self.jobs.pop(job, None)
+                return method(job, timeout)
+
+            return ask
+
+        patch(pool, submit=submit_watched)
+        patch(future, result=asking(future.result), exception=asking(future.exception))
+
+
+dead_tasks = DeadTasks()
+
+
+def is_mistake(error: BaseException | None) -> bool:
+    """Tells a `KeyError` from a timeout, or an error of the program's own classes.
+
+    A correct node may ignore those, as when it asks three peers and needs only the first two answers.
+    """
+    return isinstance(error, Exception) and type(error).__module__ == "builtins" and not isinstance(error, OSError)
+
 
 class EventLoop(asyncio.SelectorEventLoop):
     """Python's event loop in virtual time."""
@@ -246,6 +318,7 @@ def install(on_output: Callable[[bytes], None]) -> None:
     patch(selectors, DefaultSelector=selectors.SelectSelector)
 
     patch(concurrent.futures.Future, __hash__=serial_hash)
+    dead_tasks.watch_pools()
     patch(asyncio.tasks, Task=Task)
     patch(asyncio, SelectorEventLoop=EventLoop, new_event_loop=EventLoop)
     patch(asyncio.events, new_event_loop=EventLoop)

@@ -21,7 +21,7 @@ from collections import deque
 from contextlib import suppress
 from itertools import islice
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, Callable
 
 import orrery_threads
 from orrery_threads import SECOND, is_program, patch, scheduler
@@ -192,11 +192,12 @@ class Snapshot:
 class Turns:
     """Stands between the host and the program."""
 
-    def __init__(self, clock: Clock, unread: bytearray) -> None:
+    def __init__(self, clock: Clock, unread: bytearray, dead_task: Callable[[], str | None]) -> None:
         self.from_host = os.fdopen(os.dup(0), "rb")
         self.to_host = os.fdopen(os.dup(1), "wb")
         self.clock = clock
         self.unread = unread
+        self.dead_task = dead_task
         self.timer: tuple[str, int] | None = None
         self.first_turn = True
         self.initialized = False
@@ -292,7 +293,9 @@ class Turns:
             self._send(type="cancel_timer", name=previous[0])
         if self.timer and self.timer != previous:
             self._send(type="set_timer", name=self.timer[0], after=min(self.timer[1] - scheduler.now, 1 << 53))
-        status = {} if self.initialized else {"starting": True}
+        status: dict[str, Any] = {} if self.initialized else {"starting": True}
+        if trace := self.dead_task():
+            status["dead_task"] = trace
         if self.first_turn:
             self.first_turn = False
             self._send(self.init["src"], **self.init_reply, turns=1, features=FEATURES, **status)
@@ -350,7 +353,7 @@ def start() -> None:
 
     for module in PRELOADED:
         importlib.import_module(module)
-    turns = Turns(clock, orrery_asyncio.streams.unread)
+    turns = Turns(clock, orrery_asyncio.streams.unread, orrery_asyncio.dead_tasks.trace)
     orrery_asyncio.install(turns.on_output)
     turns.begin()
     scheduler.on_idle = turns.on_idle

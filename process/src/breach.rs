@@ -33,6 +33,8 @@ pub(crate) struct Breach {
 pub(crate) enum Cause {
     /// The process has ended.
     End,
+    /// A thread or a task has ended with an exception, and the process lives on.
+    Uncaught,
     /// `calls` says where the handler stood, if that is known.
     Timeout {
         limit: Duration,
@@ -68,7 +70,7 @@ impl Breach {
             Cause::Timeout { .. } => self.what.push_str("; if it needs more, raise `turn_limit`"),
             Cause::End => self.what.push_str("; see `memory_limit` and `cpu_limit`"),
             Cause::TooMuchOutput => self.what.push_str("; this limit grows with `memory_limit`"),
-            Cause::Line(_) | Cause::Text | Cause::Other => {}
+            Cause::Uncaught | Cause::Line(_) | Cause::Text | Cause::Other => {}
         }
         self
     }

@@ -19,6 +19,7 @@ use crate::breach::Breach;
 use crate::conversions::Conversion;
 use crate::libraries::Library;
 use crate::program::{Mode, Program, TakeTurn};
+use crate::uncaught;
 use crate::wire::{self, Line, ORRERY, Output, SETUP, Stamp, TurnEnd};
 
 /// A replay sends this many turns at once, and saves the state after them.
@@ -79,6 +80,8 @@ pub(crate) struct Conversation {
     instance: Option<TakeTurn>,
     /// The state of the process.
     at: Option<Position>,
+    /// Whether a process has lost a thread to an exception. It serves no other run, which would miss that exception.
+    has_lost_thread: bool,
     /// Whether the node runs on real sockets. It then only moves forward, and no turn is kept.
     pub is_served: bool,
 }
@@ -97,6 +100,7 @@ impl Conversation {
             restarts: 0,
             instance: None,
             at: None,
+            has_lost_thread: false,
             is_served: false,
         }
     }
@@ -314,6 +318,7 @@ impl Conversation {
             Err(breach) => return Output::of_breach(breach),
         };
         let output = self.program.command.turn(&mut process, input, is_init);
+        self.has_lost_thread |= uncaught::find(&output.stderr).is_some();
         if output.breach.is_none() {
             (self.process, self.at) = (Some(process), Some(after));
         }
@@ -328,17 +333,23 @@ impl Conversation {
                 process.reset();
                 return Ok(process);
             }
-            self.program.release(process, self.restarts);
+            self.release(process);
         }
         self.restarts = start.unwrap_or(self.restarts);
         self.program.process(self.restarts)
+    }
+
+    fn release(&self, process: Process) {
+        if !self.has_lost_thread {
+            self.program.release(process, self.restarts);
+        }
     }
 }
 
 impl Drop for Conversation {
     fn drop(&mut self) {
         if let Some(process) = self.process.take() {
-            self.program.release(process, self.restarts);
+            self.release(process);
         }
     }
 }

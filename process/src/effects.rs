@@ -1,6 +1,7 @@
 //! Turns the lines that a program wrote into effects.
 
 use std::fmt::Write;
+use std::sync::Arc;
 
 use orrery_sim::{ClientId, Duration, OperationId};
 use serde::Deserialize;
@@ -10,6 +11,7 @@ use crate::breach::{Breach, Cause};
 use crate::member::{Ctx, Message, Timer};
 use crate::names::Address;
 use crate::node::{ProcessNode, Request, Stage};
+use crate::uncaught;
 use crate::wire::{GREETING, INIT, Line, Output, TurnEnd};
 
 /// The longest timer in nanoseconds, about thirty years. A longer one could overflow the clock.
@@ -69,6 +71,16 @@ impl ProcessNode {
             }
         }
         self.breach.clone_from(&output.breach);
+        if self.breach.is_none()
+            && let Some(breach) = uncaught::find(&output.stderr)
+        {
+            // Maelstrom does not read standard error.
+            if self.program().command.is_lenient {
+                self.tolerated.get_or_insert(Arc::new(breach));
+            } else {
+                self.breach = Some(breach);
+            }
+        }
     }
 
     /// Separates the lines of `adapter/pause.go` from what the program has printed.
@@ -146,9 +158,10 @@ impl ProcessNode {
     }
 
     fn end_turn(&mut self, line: &Line) -> Result<(), Breach> {
-        let TurnEnd { role, epoch, state, starting, raft_lab, .. } = line.read()?;
+        let TurnEnd { role, epoch, state, starting, dead_task, raft_lab, .. } = line.read()?;
         self.server = raft_lab.map(Into::into).or(self.server.take());
         self.is_starting = starting;
+        self.dead_task = dead_task;
         self.role = role.map_or(self.role, |role| intern(&role.to_lowercase()));
         self.epoch = epoch.unwrap_or(self.epoch);
         self.state = state.or(self.state.take());

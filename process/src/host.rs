@@ -21,7 +21,7 @@ use crate::checker::Checker;
 use crate::conversation::Conversation;
 use crate::definition::Processes;
 use crate::judges::{Judges, is_healed};
-use crate::libraries::failure;
+use crate::libraries::{Library, failure};
 use crate::member::{Lines, Member, Run};
 use crate::monitors::{ELECTION_SAFETY, NODE_PROTOCOL, require, violation};
 use crate::names::Names;
@@ -29,7 +29,7 @@ use crate::node::Stage;
 use crate::parameters::Parameters;
 use crate::program::{Command, Mode, Program};
 use crate::real_time::RealTime;
-use crate::{AT_LIMIT, lock, phases, probe, silence, sources};
+use crate::{AT_LIMIT, lock, phases, probe, silence, sources, uncaught};
 
 /// A node on real sockets ends beyond so many names, so that no peer can fill the memory with them.
 const SERVED_NAMES: usize = 1_000_000;
@@ -361,11 +361,23 @@ impl Host for Processes {
         }
         let node = step.handled_by.and_then(|id| world.node(id));
         observed.had_leader |= node.is_some_and(|node| node.role() == "leader");
+        if observed.uncaught.is_none()
+            && let Some(node) = node.and_then(|node| node.get::<Member>().process())
+            && let Some(breach) = &node.tolerated
+        {
+            let found = violation(node.id, step.when(), Breach::clone(breach), "");
+            observed.uncaught = Some(found.facts.join("\n"));
+        }
     }
 
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement {
         let typed = WorldRef::from(world).known::<Member>();
         if let Some(failure) = unfinished_start(typed) {
+            return Judgement::Violated(Box::new(failure));
+        }
+        if self.parameters.as_maelstrom != Some(true)
+            && let Some(failure) = dead_task(typed)
+        {
             return Judgement::Violated(Box::new(failure));
         }
         let judgement = self
@@ -400,6 +412,10 @@ impl Host for Processes {
             report.invariants.remove(ELECTION_SAFETY);
         }
         let world = WorldRef::from(world).known::<Member>();
+        if self.parameters.as_maelstrom == Some(true) {
+            let at_end = || Some(dead_task(world)?.facts.join("\n"));
+            report.uncaught = observed.uncaught.clone().or_else(at_end);
+        }
         let mut breaches = world.up().filter_map(|(_, member)| member.process()?.breach.as_ref());
         if breaches.any(|breach| breach.is_at_limit)
             || self.checker().is_some_and(Checker::is_at_limit)
@@ -458,5 +474,14 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
         violation.rule = failure::VALID_REPLIES;
         violation.source = failure::SOURCE;
     }
+    Some(Failure::of_violation(violation).at(world.events(), world.now().as_nanos()))
+}
+
+/// The failure of a node that has had the rest of the run to ask for the exception of a task, and has not.
+fn dead_task(world: WorldRef<'_, Member>) -> Option<Failure> {
+    let mut nodes = world.up().filter_map(|(_, member)| member.process());
+    let (node, trace) = nodes.find_map(|node| Some((node.id, node.dead_task.as_ref()?)))?;
+    let breach = uncaught::of_trace(Library::Python, trace);
+    let violation = violation(node, "some time before the end", breach, "");
     Some(Failure::of_violation(violation).at(world.events(), world.now().as_nanos()))
 }

@@ -68,6 +68,7 @@ pub mod traces;
 #[doc(hidden)]
 pub mod traffic;
 mod transfer;
+mod uncaught;
 #[cfg(not(target_family = "wasm"))]
 mod wasm;
 mod wire;

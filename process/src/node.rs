@@ -76,6 +76,10 @@ pub(crate) struct ProcessNode {
     /// The request in the last line of input, if that was one.
     pub current: Option<OperationId>,
     pub breach: Option<Breach>,
+    /// The first uncaught exception since the start, if Maelstrom's rules have let it pass.
+    pub tolerated: Option<Arc<Breach>>,
+    /// The trace of a failed task whose exception the program has yet to ask for.
+    pub dead_task: Option<String>,
     pub marks: Marks,
     /// The last line of input.
     pub input: String,
@@ -110,6 +114,8 @@ impl ProcessNode {
             requests: BTreeMap::new(),
             current: None,
             breach: None,
+            tolerated: None,
+            dead_task: None,
             marks: Marks::default(),
             input: String::new(),
             printed: String::new(),

@@ -9,6 +9,7 @@ use crate::breach::Cause;
 use crate::member::serve;
 use crate::names::Names;
 use crate::program::{Command, Mode, Program, deadline, stray_line};
+use crate::uncaught;
 use crate::wire::{self, Line, Offer, Output, SETUP, Stamp, TurnEnd};
 
 /// How long a program is watched after `init_ok`, for a line that it must not write.
@@ -68,8 +69,10 @@ fn offer_turns(command: &Command, node: NodeId, names: &Names, config: &Json) ->
     if output.breach.is_some() {
         return broken(output, true);
     }
+    // A thread that fails while the program loads would not fail again in this process.
+    let is_reusable = !has_served && uncaught::find(&output.stderr).is_none();
     let mode = mode(&mut process, output, has_served);
-    Answer { mode, is_refusal: false, reusable: (!has_served).then_some(process) }
+    Answer { mode, is_refusal: false, reusable: is_reusable.then_some(process) }
 }
 
 /// What the `output` for `init` shows the program to be.

@@ -14,6 +14,7 @@ use orrery_sim::{NodeId, SimTime, World};
 use crate::breach::Breach;
 use crate::member::{Member, Timer};
 use crate::program::{Command, Program};
+use crate::uncaught;
 use crate::wire::{Line, Output};
 
 /// The most lines of one process in one event, so that no process keeps the others waiting.
@@ -53,6 +54,8 @@ struct Running {
     printed: String,
     /// The length of its unfinished line, and when it reached that length.
     unfinished: Option<(usize, Instant)>,
+    /// Standard error that waits for its continuation, and since when.
+    held: Option<(String, Instant)>,
 }
 
 impl Running {
@@ -93,8 +96,25 @@ impl Running {
         self.remember(&output.stderr);
         if output.breach.is_some() {
             output.stderr.clone_from(&self.printed);
+        } else {
+            output.stderr = self.in_one_piece(output.stderr, now);
         }
         output
+    }
+
+    /// Returns the standard error that the run may see now. A runtime writes the report of an exception in many pieces,
+    /// which must come in one event. So its heading, and a line without its end, wait for a moment.
+    fn in_one_piece(&mut self, new: String, now: Instant) -> String {
+        let (text, since) = match self.held.take() {
+            Some((held, since)) => (held + &new, since),
+            None => (new, now),
+        };
+        let is_mid_line = !text.is_empty() && !text.ends_with('\n');
+        if now < since + CHECK && (is_mid_line || uncaught::may_have_report(&text)) {
+            self.held = Some((text, since));
+            return String::new();
+        }
+        text
     }
 
     /// The breach of a process whose unfinished line has not grown for half of the turn limit. The whole limit would
@@ -144,7 +164,10 @@ impl<'a> RealTime<'a> {
             process.send(init);
             let output = command.read(&mut process, "init_ok", command.start_limit(), |_| true);
             let printed = output.stderr.clone();
-            self.nodes.insert(node, Some(Running { process, bytes: 0, printed, unfinished: None }));
+            self.nodes.insert(
+                node,
+                Some(Running { process, bytes: 0, printed, unfinished: None, held: None }),
+            );
             output
         });
         self.origin += begun.elapsed();

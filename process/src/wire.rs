@@ -160,6 +160,8 @@ pub(crate) struct TurnEnd {
     pub conversions: Vec<crate::conversions::Conversion>,
     /// Whether an adapter has answered `init` for a program that has not.
     pub starting: bool,
+    /// The trace of a task of Python that has failed, while the program has not asked for its result.
+    pub dead_task: Option<String>,
     pub raft_lab: Option<crate::lab::Server>,
 }
 

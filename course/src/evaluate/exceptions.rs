@@ -2,7 +2,7 @@
 //!
 //! An assignment with its own command has no known language, so the form of each line decides.
 
-use orrery_run::text::traceback::Frame;
+use orrery_run::text::traceback::{self, Frame};
 
 use crate::files::{self, Files};
 
@@ -13,22 +13,6 @@ const CALLS: usize = 3;
 const QUOTED: usize = 120;
 /// Where a machine has the submission.
 const FOLDER: &str = "/app/";
-/// Parts of the names of errors that correct programs also get while a peer is down, without spaces and capitals.
-const OF_NETWORK: [&str; 13] = [
-    "connectionrefused",
-    "connectionreset",
-    "connectionaborted",
-    "connectionerror",
-    "remotedisconnected",
-    "brokenpipe",
-    "timedout",
-    "timeouterror",
-    "timeoutexception",
-    "eofexception",
-    "noroutetohost",
-    "econnrefused",
-    "econnreset",
-];
 
 #[derive(Debug)]
 pub(super) struct Exception<'a> {
@@ -41,8 +25,7 @@ pub(super) struct Exception<'a> {
 
 impl Exception<'_> {
     pub(super) fn is_of_network(&self) -> bool {
-        let message = self.message.to_lowercase().replace(' ', "");
-        OF_NETWORK.iter().any(|name| message.contains(name))
+        traceback::is_of_network(self.message)
     }
 
     /// Its places, such as `at node.py:7, in serve: reply = data[key]`.

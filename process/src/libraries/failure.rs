@@ -45,6 +45,7 @@ impl Library {
                 }
                 breach.facts.extend(traces::refusal(&node.printed).map(String::from));
             }
+            Cause::Uncaught => rule = DO_NOT_FAIL,
             Cause::Timeout { limit, calls } => {
                 rule = RETURN;
                 breach.what = format!("was still in a handler after {limit} of real time");

@@ -2,7 +2,7 @@
 
 pub(crate) mod failure;
 mod literals;
-mod stack;
+pub(crate) mod stack;
 
 use std::path::Path;
 

@@ -10,7 +10,7 @@ use crate::traces::stable;
 const CALLS: usize = 4;
 
 #[derive(Default)]
-pub(super) struct Stack {
+pub(crate) struct Stack {
     /// What the node did: `raised KeyError: 'a'`.
     pub exception: Option<String>,
     /// The innermost call first: `node.py:7, in on_timer`.
@@ -18,7 +18,7 @@ pub(super) struct Stack {
 }
 
 impl Stack {
-    pub(super) fn of(library: Library, printed: &str) -> Self {
+    pub(crate) fn of(library: Library, printed: &str) -> Self {
         let stack = match library {
             Library::Python => python(printed),
             Library::Java => java(printed),
@@ -30,7 +30,7 @@ impl Stack {
     }
 
     /// A fact for each call. A recursion has each of its calls once.
-    pub(super) fn facts(&self) -> Vec<String> {
+    pub(crate) fn facts(&self) -> Vec<String> {
         let calls = self.calls.iter().enumerate();
         let distinct = calls.filter(|(at, call)| !self.calls[..*at].contains(call));
         let fact = |(at, call)| if at == 0 { format!("at {call}") } else { format!("from {call}") };

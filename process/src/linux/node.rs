@@ -86,6 +86,8 @@ pub(super) struct LinuxNode {
     output: VecDeque<Arc<str>>,
     /// The lines of the last event that are no notes.
     printed: String,
+    /// The beginning of the report of an exception, while the command prints it.
+    report: String,
 }
 
 impl LinuxNode {
@@ -213,13 +215,18 @@ impl LinuxNode {
             }
         }
         self.driver.end_turn(effects, turn.sleep, turn.program_sleep, ctx);
-        self.halt = turn.end.as_ref().map(Halt::of_end);
+        let is_supervised = self.run.specs[self.id().index()].is_supervised;
+        self.halt = match &turn.end {
+            Some(end) => Some(Halt::of_end(end)),
+            // The exception may be about to end the command, and a supervisor is there for that.
+            None if is_supervised => None,
+            None => Halt::of_uncaught(turn, &mut self.report),
+        };
         for (id, line) in replies {
             if let Err(halt) = self.reply(id, line, ctx) {
                 self.halt.get_or_insert(halt);
             }
         }
-        let is_supervised = self.run.specs[self.id().index()].is_supervised;
         if turn.has_terminated {
             self.restart("its programs have ended", ctx);
         } else if let Some(status) = turn.exit_status
@@ -354,6 +361,7 @@ impl Node for LinuxNode {
             errors: vec![],
             output: VecDeque::new(),
             printed: String::new(),
+            report: String::new(),
         };
         node.turn(Input::Time, ctx);
         node.printed.insert_str(0, &losses);

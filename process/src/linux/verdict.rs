@@ -1,7 +1,8 @@
 //! Why a machine has ended its run, and what that means for the verdict.
 
 use orrery_kernel::{Effect, Input};
-use orrery_linux::{Cause, End, Turn};
+use orrery_linux::{Cause, End, Source, Turn};
+use orrery_run::text::traceback;
 use orrery_sim::{Ending, Monitor, Step, Violation, WorldRef};
 use serde::Serialize;
 
@@ -11,10 +12,13 @@ use super::transcript::RecordedTurn;
 use super::{MANUAL, text};
 use crate::breach::shortened;
 use crate::monitors::PROGRAMS_DO_NOT_FAIL;
+use crate::uncaught;
 
 /// The statuses with which a shell says that it could not start a program.
 const NOT_EXECUTABLE: u8 = 126;
 const NOT_FOUND: u8 = 127;
+/// A line that no trace has followed within so many bytes only looked like the heading of one.
+const REPORT_BYTES: usize = 16 << 10;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum HaltKind {
@@ -60,6 +64,25 @@ impl Halt {
             _ => {}
         }
         halt
+    }
+
+    /// The failure of a command whose thread or task has ended with an exception. A runtime can take several turns to
+    /// print that, so `report` keeps the lines from the heading on.
+    pub(super) fn of_uncaught(turn: &Turn, report: &mut String) -> Option<Self> {
+        for line in turn.lines.iter().filter(|line| matches!(line.source, Source::Command)) {
+            if report.len() > REPORT_BYTES {
+                report.clear();
+            }
+            if !report.is_empty() || uncaught::may_have_report(&line.text) {
+                report.extend([&line.text, "\n"]);
+            }
+        }
+        let breach = uncaught::find_whole(report)?;
+        // A correct server may let the thread of a connection end with that connection.
+        if traceback::is_of_network(&std::mem::take(report)) {
+            return None;
+        }
+        Some(Self { kind: HaltKind::Failure, reason: breach.what, facts: breach.facts })
     }
 
     pub(super) fn of_difference(first: &RecordedTurn, again: &Turn) -> Self {

@@ -37,11 +37,10 @@ fn test(folder: &Folder, parts: &[&str]) -> String {
 
 #[test]
 #[ignore = "needs tracing"]
-fn the_exception_of_a_thread_comes_first_in_a_run_without_a_verdict() {
+fn the_exception_of_a_thread_fails_the_run() {
     let folder = folder("exception", WRITES);
     folder.run("sed 's/] = values/] = valus/' server.py >ada/node.py", 0, &[]);
-    let text = test(&folder, &["on n1: NameError", "at node.py:", "in execute: self.data[key]"]);
-    assert!(text.find("an exception") < text.find("was not checked"), "{text}");
+    test(&folder, &["Programs Do Not Fail", "raised NameError", "node.py:", "in execute"]);
 }
 
 #[test]
@@ -89,4 +88,18 @@ fn a_trace_shows_the_lost_datagrams_and_counts_those_that_it_leaves_out() {
     assert!(!text.contains("lost datagram"), "{text}");
     folder.write("ada/node.py", &node(20));
     test(&folder, &["[lost: ACK 0 to n2]", "[lost: ACK 19 to n2]", "18 lost datagrams"]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_thread_may_end_with_its_connection() {
+    let folder = folder("connection", READY);
+    let node = "import socket, threading, time
+thread = threading.Thread(target=lambda: socket.create_connection(('127.0.0.1', 9)))
+thread.start()
+thread.join()
+print('ready', flush=True)
+time.sleep(9)";
+    folder.write("ada/node.py", node);
+    test(&folder, &["10 of 10 points"]);
 }

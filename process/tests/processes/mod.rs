@@ -33,6 +33,7 @@ mod state_checks;
 pub(crate) mod support;
 mod tcp;
 mod turns;
+mod uncaught;
 mod unmodified;
 mod upgrades;
 mod useless_nodes;

@@ -146,6 +146,10 @@ pub(super) fn execute(
     for note in notes_on_options(cli, resolved, arguments, &made.report) {
         Output::aside(&format!("note: {note}"));
     }
+    if let Some(exception) = &made.report.uncaught {
+        let exception = exception.replace('\n', "\n  ");
+        Output::aside(&format!("Maelstrom's rules ignore this exception: {exception}"));
+    }
 
     let mut files = Files {
         recording: recording.filter(|_| written.is_ok()),

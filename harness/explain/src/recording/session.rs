@@ -308,6 +308,7 @@ fn unfinished(header: &RecordingHeader, marks: &Sequence<Mark>) -> Report {
         ledger: BTreeMap::new(),
         stats: BTreeMap::new(),
         message_kinds: BTreeMap::new(),
+        uncaught: None,
     }
 }
 

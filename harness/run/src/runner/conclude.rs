@@ -359,6 +359,7 @@ impl Runner {
             ledger: report::tallies(world.ledger()),
             stats: self.measure(),
             message_kinds: report::message_kinds(world.counters()),
+            uncaught: None,
         };
         if let Some(failure) = &mut report.violation {
             failure.facts.extend(upgrade::fact(world, case.nodes));

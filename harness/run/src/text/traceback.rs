@@ -3,6 +3,28 @@
 /// The first line of a trace of Python.
 pub const PYTHON: &str = "Traceback (most recent call last):";
 
+/// Parts of the names of errors that correct programs also get while a peer is down, without spaces and capitals.
+const OF_NETWORK: [&str; 18] = [
+    "connectionrefused",
+    "connectionreset",
+    "connectionaborted",
+    "connectionerror",
+    "remotedisconnected",
+    "brokenpipe",
+    "timedout",
+    "timeouterror",
+    "timeoutexception",
+    "socketexception",
+    "eoferror",
+    "eofexception",
+    "unexpectedeof",
+    "incompleteread",
+    "noroutetohost",
+    "isunreachable",
+    "econnrefused",
+    "econnreset",
+];
+
 /// A call in a trace. Which calls matter, and how they are named, depends on who shows them.
 #[derive(Debug)]
 pub struct Frame<'a> {
@@ -44,6 +66,12 @@ impl<'a> Frame<'a> {
         let (path, number) = self.place.rsplit_once(':')?;
         Some((path, number.parse().ok()?))
     }
+}
+
+/// Whether an exception with this message comes from a broken connection, such as `ConnectionResetError`.
+pub fn is_of_network(message: &str) -> bool {
+    let message = message.to_lowercase().replace(' ', "");
+    OF_NETWORK.iter().any(|name| message.contains(name))
 }
 
 /// Why a program in Go has ended, if this line says so.

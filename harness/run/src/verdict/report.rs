@@ -111,6 +111,9 @@ pub struct Report {
     pub stats: BTreeMap<String, Measured>,
     /// Messages by kind.
     pub message_kinds: BTreeMap<String, MessageCount>,
+    /// The first uncaught exception of a program, with its place, if the rules of the run let it pass.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uncaught: Option<String>,
 }
 
 impl Report {

@@ -322,6 +322,7 @@ impl Story {
             ledger: BTreeMap::new(),
             stats: BTreeMap::new(),
             message_kinds: BTreeMap::new(),
+            uncaught: None,
         };
         report(&mut finished);
         for (row, place) in self.rows.iter_mut().zip(0_u64..) {

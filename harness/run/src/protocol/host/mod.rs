@@ -165,6 +165,8 @@ pub struct Observed {
     pub entries: usize,
     /// What happened, in a form that the host chooses.
     pub facts: Sequence<Arc<str>>,
+    /// The first uncaught exception of a program that has not failed the run, in words.
+    pub uncaught: Option<String>,
 }
 
 /// The code and the data of some programs.
