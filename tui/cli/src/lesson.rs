@@ -59,7 +59,7 @@ pub(super) fn lesson(
     }
     output.flush()?;
     let failed = |error: debugger::UiError| CliError::Input(error.to_string());
-    debugger::take_lesson(prepared, &Options::from_environment(), tui::files(cli, true))
+    debugger::take_lesson(prepared, &Options::from_environment(), tui::files(cli))
         .map_err(failed)?;
     Ok(Exit::AsExpected)
 }

@@ -74,7 +74,11 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
             farewells.borrow_mut().push(plans::farewell(&catalogue, model));
         }));
     };
-    let files = files(cli, arguments.fresh);
+    let kept = Rc::new(Kept::new(cli, environment::state_folder()));
+    let mut files = files(cli);
+    if !arguments.fresh {
+        files.keeper = Some(Rc::<Kept>::clone(&kept));
+    }
     let mut open_entry = |name: &str| open(name).map_err(|error| error.to_string());
     let shown = match &arguments.what {
         None => debugger::pick(picker(cli)?, &options, (&mut open_entry, files), &prepare),
@@ -101,6 +105,7 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
             debugger::present(open(what)?, beside?, &options, files, prepare)
         }
     };
+    kept.tell_losses();
     for line in farewells.take() {
         output.line(line)?;
     }
@@ -184,10 +189,8 @@ fn beside(cli: &Cli, what: &str) -> Result<Box<dyn Session>, CliError> {
     Ok(resolved.subject.begin(&resolved.case)?)
 }
 
-/// The functions that find lessons, write files to the current folder, and save the session unless it `is_fresh`.
-pub(super) fn files(cli: &Cli, is_fresh: bool) -> debugger::Files {
-    let keeper = environment::state_folder().filter(|_| !is_fresh);
-    let keeper = keeper.map(|folder| Rc::new(Kept::new(cli, folder)) as Rc<dyn debugger::Keeper>);
+/// The functions that find lessons, and write files to the current folder.
+pub(super) fn files(cli: &Cli) -> debugger::Files {
     let (registry, catalogue) = (cli.registry.clone(), cli.catalogue.clone());
     let lessons = move |name: &str| {
         let lesson = Lesson::load(name).and_then(|lesson| lesson.prepare(&registry, &catalogue));
@@ -197,7 +200,7 @@ pub(super) fn files(cli: &Cli, is_fresh: bool) -> debugger::Files {
         saver: Some(saver(cli)),
         exporter: Some(Rc::new(export)),
         lessons: Some(Rc::new(lessons)),
-        keeper,
+        keeper: None,
     }
 }
 

@@ -195,3 +195,15 @@ fn a_session_that_is_not_restored_whole_stays_as_it_is() {
         std::fs::remove_file(path.with_extension("2.json")).unwrap();
     }
 }
+
+#[test]
+fn it_says_so_if_it_cannot_save_the_session() {
+    // No folder can be created below a device.
+    let mut terminal =
+        shell(r#"XDG_STATE_HOME=/dev/null/state "$0" tui ping/hello --at 3; read _"#);
+    terminal.wait_for("event 3/");
+    terminal.press("jq");
+    terminal.wait_for("your notes and changes were not saved");
+    terminal.press("\r");
+    assert_eq!(terminal.closed(), 0);
+}

@@ -4,7 +4,9 @@
 
 mod migrate;
 
-use std::path::PathBuf;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use orrery_debugger::Keeper;
 use orrery_harness::Registry;
@@ -15,6 +17,7 @@ use orrery_sim::plan::Item;
 use serde_json::Value as Json;
 
 use super::Cli;
+use super::output::Output;
 use super::output_files::cannot_write;
 
 /// The largest length of a file name. The end of a token is kept, because it distinguishes runs best.
@@ -22,25 +25,40 @@ const NAME: usize = 180;
 
 /// The files of one folder.
 pub(super) struct Kept {
-    folder: PathBuf,
+    /// `None` if the environment names no folder for the user's files.
+    folder: Option<PathBuf>,
     catalogue: Catalogue,
     registry: Registry,
+    /// Why sessions were not saved.
+    losses: RefCell<BTreeSet<String>>,
 }
 
 impl Kept {
     /// Uses `folder`, which need not exist yet.
-    pub(super) fn new(cli: &Cli, folder: PathBuf) -> Self {
-        Self { folder, catalogue: cli.catalogue.clone(), registry: cli.registry.clone() }
+    pub(super) fn new(cli: &Cli, folder: Option<PathBuf>) -> Self {
+        Self {
+            folder,
+            catalogue: cli.catalogue.clone(),
+            registry: cli.registry.clone(),
+            losses: RefCell::default(),
+        }
+    }
+
+    /// Says what was not saved. The debugger must have left the terminal.
+    pub(super) fn tell_losses(&self) {
+        for reason in self.losses.take() {
+            Output::aside(&format!("your notes and changes were not saved: {reason}"));
+        }
     }
 
     /// The first file of the run with this token. A session that an earlier release has saved stays in its file.
-    fn first_path(&self, token: &str) -> PathBuf {
+    fn first_path(&self, folder: &Path, token: &str) -> PathBuf {
         let plain = |letter: char| {
             if letter.is_ascii_alphanumeric() || "._=".contains(letter) { letter } else { '-' }
         };
         let name: Vec<char> = token.chars().map(plain).collect();
         let name: String = name[name.len().saturating_sub(NAME)..].iter().collect();
-        let path = self.folder.join(format!("{}.json", name.trim_start_matches(['.', '-'])));
+        let path = folder.join(format!("{}.json", name.trim_start_matches(['.', '-'])));
         if path.exists() {
             return path;
         }
@@ -48,8 +66,8 @@ impl Kept {
     }
 
     /// The files of the run, whether or not they exist, by their number from 1.
-    fn paths(&self, token: &str) -> impl Fn(u64) -> PathBuf {
-        let first = self.first_path(token);
+    fn paths(&self, folder: &Path, token: &str) -> impl Fn(u64) -> PathBuf {
+        let first = self.first_path(folder, token);
         move |number| match number {
             1 => first.clone(),
             _ => first.with_extension(format!("{number}.json")),
@@ -58,7 +76,8 @@ impl Kept {
 
     /// The file of the latest session, if there is one.
     fn last_path(&self, token: &str) -> Option<PathBuf> {
-        (1..=u64::MAX).map(self.paths(token)).take_while(|path| path.exists()).last()
+        let paths = self.paths(self.folder.as_ref()?, token);
+        (1..=u64::MAX).map(paths).take_while(|path| path.exists()).last()
     }
 }
 
@@ -79,13 +98,19 @@ impl Keeper for Kept {
     }
 
     fn write_beside(&self, token: &str, text: &str) -> Result<(), String> {
+        let folder =
+            self.folder.as_ref().ok_or("there is no folder for them: set `XDG_STATE_HOME`")?;
         let mut new = NewFiles::default();
-        new.create_folder(&self.folder)
-            .and_then(|()| new.reserve_free_name(self.paths(token)))
+        new.create_folder(folder)
+            .and_then(|()| new.reserve_free_name(self.paths(folder, token)))
             .and_then(|path| write_file(&path, text))
-            .map_err(|error| cannot_write(&self.first_path(token), error).to_string())?;
+            .map_err(|error| cannot_write(&self.first_path(folder, token), error).to_string())?;
         new.keep();
         Ok(())
+    }
+
+    fn note_loss(&self, reason: &str) {
+        self.losses.borrow_mut().insert(reason.into());
     }
 
     fn plan_of(&self, case: &Case) -> Result<String, String> {

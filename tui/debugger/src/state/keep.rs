@@ -37,6 +37,9 @@ pub trait Keeper {
         Err(String::from("there is no room for a second session"))
     }
 
+    /// Learns why a session, or a part of it, was not saved. The debugger is closing then, and cannot show that.
+    fn note_loss(&self, _reason: &str) {}
+
     /// The interventions in a run as a plan file.
     ///
     /// # Errors
@@ -113,9 +116,9 @@ impl Model {
             Some(text) => keeper.write_beside(&token, text),
             None => return,
         };
-        // An error cannot be shown, because the debugger is already closed.
-        if written.is_ok() {
-            self.restored_session.replace(text);
+        match written {
+            Ok(()) => _ = self.restored_session.replace(text),
+            Err(reason) => keeper.note_loss(&reason),
         }
     }
 
@@ -131,7 +134,14 @@ impl Model {
                 continue;
             }
             let plan = origin.and_then(|_| branch.session.case()).map(|case| keeper.plan_of(case));
-            let Ok(plan) = plan.transpose() else { continue };
+            let plan = match plan.transpose() {
+                Ok(plan) => plan,
+                Err(reason) => {
+                    keeper
+                        .note_loss(&format!("the run {} has no plan file: {reason}", branch.name));
+                    continue;
+                }
+            };
             ids.push(branch.id());
             let runs_until = origin.and_then(|_| branch.session.case()?.runs_until);
             runs.push(LeftRun {
