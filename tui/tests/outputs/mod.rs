@@ -32,6 +32,8 @@ fn run(folder: &Folder, script: &str, code: i32) -> Output {
 
 /// The script on a full disk. A limit on the size of files, in blocks of 512 bytes, stands for that.
 fn on_full_disk(blocks: u32, script: &str) -> String {
+    // The shell of macOS counts in 1,024 bytes.
+    let blocks = if cfg!(target_os = "macos") { blocks / 2 } else { blocks };
     format!("trap '' XFSZ; ulimit -f {blocks}; {script}")
 }
 

@@ -26,6 +26,9 @@ const GATE: &str = r#"{ ulimit -c 0; ulimit -f "$1"; ulimit -u "$2" || ulimit -p
 shift 2
 read -r _ && exec "$@""#;
 
+/// The bytes in a block of `ulimit -f`. POSIX has 512, but the `/bin/sh` of macOS is an old bash, which has 1,024.
+const BLOCK: u64 = if cfg!(target_os = "macos") { 1024 } else { 512 };
+
 /// Room for the threads that the same user starts later, those of other nodes included.
 const OTHER_THREADS: u64 = 8192;
 
@@ -52,7 +55,7 @@ fn gated(
     enclosure: &Enclosure,
 ) -> io::Result<Child> {
     let owner = getuid();
-    let blocks = launch.limits.file_size.min(1 << 60).div_ceil(512);
+    let blocks = launch.limits.file_size.min(1 << 60).div_ceil(BLOCK);
     let readable = launch.reads.as_ref().map(|reads| readable::of(reads, environment, enclosure));
     #[cfg(target_os = "linux")]
     let needs = super::confine::user::needs(launch, environment);
