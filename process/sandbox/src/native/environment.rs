@@ -78,10 +78,11 @@ pub(super) fn of(launch: &Launch, folder: &Folder) -> Environment {
         }
     }
     environment.extend(TEMPORARY.iter().map(|name| (name.into(), folder.work().into())));
-    // A JVM ignores TMPDIR, and lets garbage grow with the memory of the whole machine.
+    // A JVM ignores TMPDIR, and lets garbage grow with the memory of the whole machine. Beside its heap, it needs room for
+    // stacks and compiled code.
+    let heap_kib = (launch.limits.memory.min(1 << 35) >> 10) * 60 / 100;
     let mut java = format!(
-        "-XX:MaxRAM={} -XX:MaxRAMPercentage=60 -XX:-UsePerfData \"-Djava.io.tmpdir={}\"",
-        launch.limits.memory.min(1 << 35),
+        "-Xmx{heap_kib}k -XX:-UsePerfData \"-Djava.io.tmpdir={}\"",
         folder.work().display()
     );
     // Otherwise both languages write to pipes in the code page of the system.
