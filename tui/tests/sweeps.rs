@@ -101,6 +101,9 @@ fn a_job_brings_its_scenario_along() {
     insta::assert_snapshot!("own_k8s", emit(&["--emit", "k8s", "--image", "x # \"y\""]));
     let workflow = emit(&["--emit", "github"]);
     assert!(!workflow.contains("${{ github.token"), "{workflow}");
+    // GitHub limits the length of a step that has an expression.
+    let writing = workflow.split("- run:").find(|step| step.contains("protocol = ")).unwrap();
+    assert!(!writing.contains("${{"), "{writing}");
     folder.write("job.sh", &emit(&["--emit", "slurm"]));
     std::fs::remove_file(path).unwrap();
     // This does what Slurm would do, one job after the other.

@@ -18,8 +18,10 @@ impl Job {
         }
         let numbers: Vec<String> = (1..=*shards).map(|number| number.to_string()).collect();
         let numbers = numbers.join(", ");
+        // The scenario has a step of its own, because GitHub limits a step with an expression to 21,000 characters.
         let file = self.file.as_ref().map_or_else(String::new, |_| {
-            indented(&format!("mkdir -p {name}\n{}", self.write_file()), 10)
+            let script = indented(&format!("mkdir -p {name}\n{}", self.write_file()), 10);
+            format!("      - run: |\n{script}")
         });
         // GitHub replaces `${{ .. }}`. The empty word that prevents this means nothing to a shell.
         let typed = sweep.replace("${{", "$''{{");
@@ -39,8 +41,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: cargo build --release
-      - run: |
-{file}          code=0
+{file}      - run: |
+          code=0
           cargo run --release -- sweep {typed} \
             --shard ${{{{ matrix.shard }}}}/{shards} --progress ${{{{ matrix.shard }}}}.sweep || code=$?
           # 1 and 3 tell what the runs came to: the job `merge` judges that.
