@@ -10,7 +10,7 @@ concurrency:
   group: nightly
 jobs:
   list:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
       steps: ${{ steps.list.outputs.steps }}
@@ -27,7 +27,7 @@ jobs:
       fail-fast: false
       matrix:
         step: ${{ fromJSON(needs.list.outputs.steps) }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@v5
@@ -41,7 +41,7 @@ jobs:
           node-version: 20
       # Slurm's daemons start as root.
       - if: matrix.step == 'slurm'
-        run: sudo --preserve-env env "PATH=$PATH" .ci/nightly slurm
+        run: sudo env "HOME=$HOME" "PATH=$PATH" .ci/nightly slurm
       - if: matrix.step != 'slurm'
         run: .ci/nightly "$STEP"
         env:

@@ -11,7 +11,7 @@ defaults:
     shell: bash
 jobs:
   site:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
@@ -35,7 +35,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { system: linux, runner: ubuntu-latest }
+          - { system: linux, runner: ubuntu-24.04 }
           - { system: macos, runner: macos-latest }
           - { system: windows, runner: windows-latest }
     runs-on: ${{ matrix.runner }}
@@ -74,7 +74,7 @@ jobs:
   release:
     if: github.ref_type == 'tag'
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
