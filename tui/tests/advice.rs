@@ -1,5 +1,7 @@
 //! The program accepts every command and every name that it proposes, and the table of a comparison counts what it says.
 
+use std::path::MAIN_SEPARATOR;
+
 use orrery::Cli;
 use orrery_cli::Exit;
 use orrery_scenarios::Catalogue;
@@ -16,7 +18,8 @@ struct Shell {
 
 impl Shell {
     fn new(test: &str) -> Self {
-        let folder = scratch(test).current.to_str().unwrap().into();
+        // Proposed commands are split as in a POSIX shell, which would remove the backslashes of Windows.
+        let folder = scratch(test).current.to_str().unwrap().replace(MAIN_SEPARATOR, "/");
         Self { cli: Cli::builtin(), folder, refused: vec![] }
     }
 

@@ -13,6 +13,11 @@ fn first_line(arguments: &str, keys: &str) -> String {
     screen(arguments, keys).lines().next().unwrap().into()
 }
 
+/// On Windows, a value such as `leader@2s` has quotes.
+fn without_quotes(text: &str) -> String {
+    text.replace('\'', "")
+}
+
 #[track_caller]
 fn assert_has(text: &str, parts: &[&str]) {
     assert!(parts.iter().all(|part| text.contains(part)), "{parts:?} in\n{text}");
@@ -24,7 +29,7 @@ const RAFT: &str = "raft --duration 1s --to 500ms";
 fn the_first_line_is_the_command_and_counts_interventions() {
     let arguments = "raft --duration 1s --crash leader@300ms --bug R1 --seed 2 --to 500ms";
     let command = " orrery tui raft --seed 2 --duration 1s --crash leader@300ms --bug R1  ";
-    assert!(first_line(arguments, "P").starts_with(command));
+    assert!(without_quotes(&first_line(arguments, "P")).starts_with(command));
     assert_has(&first_line(RAFT, "DP"), &["--duration 1s  +1 change "]);
     assert!(!first_line(RAFT, "P").contains("change"));
 }
@@ -97,8 +102,8 @@ fn a_refused_line_stays_with_its_error_and_its_correction() {
 fn the_page_of_settings_shows_an_experiment_and_leads_to_the_editor() {
     let arguments = "raft --crash leader@2s --duration 3s --to 20";
     let words = screen(arguments, "a").split_whitespace().collect::<Vec<_>>().join(" ");
-    assert_has(&words, &["nodes 5", "duration 3", "crash leader@2s"]);
-    assert_has(&first_line(arguments, "ar"), &["leader@2s ▏"]);
+    assert_has(&without_quotes(&words), &["nodes 5", "duration 3", "crash leader@2s"]);
+    assert_has(&without_quotes(&first_line(arguments, "ar")), &["leader@2s ▏"]);
 }
 
 #[test]

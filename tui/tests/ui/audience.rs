@@ -118,7 +118,9 @@ fn y_shares_the_moment_with_or_without_the_details() {
     let model = &mut blocked_commit();
     for _ in 0..2 {
         let Some(Command::Copy(command)) = keys(model, "<Enter>y") else { panic!("no copy") };
-        assert!(command.starts_with("orrery tui 2pc --crash coordinator@voted "), "{command}");
+        // On Windows, the value has quotes.
+        let unquoted = command.replace('\'', "");
+        assert!(unquoted.starts_with("orrery tui 2pc --crash coordinator@voted "), "{command}");
         assert!(command.ends_with(&format!(" --at {} --projector", model.cursor())), "{command}");
         for name in ["share", "link"] {
             assert_eq!(

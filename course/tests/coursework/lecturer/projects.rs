@@ -49,7 +49,7 @@ fn the_page_leads_from_the_example_to_marks() {
     // Shrinking the wrong solution's failure and the hidden seeds would take most of the time.
     let script = block("orrery grade").replace("--check", "--check --only saves").replace(
         "cd class",
-        "cd class; sed -i 's/^hidden_factor.*/hidden_factor = 0/' course.toml",
+        "cd class; sed -i.old 's/^hidden_factor.*/hidden_factor = 0/' course.toml",
     );
     let printed = class.shell(&format!("cp -R '{EXAMPLE}' board\n{script}"));
     assert_has(&printed, block("total (%)"));

@@ -118,7 +118,7 @@ fn a_hunt_that_has_tested_nothing_has_an_exit_code_of_its_own() {
     let folder = with_fixed_swarm("nothing-tested");
     let hunt = "orrery hunt fixed.toml --events 2000";
     folder.run(hunt, 3, &["nothing found", "longest timer ", "no crash"]);
-    folder.run("sed -i 's/note job where token </note job where tokn </' fixed.toml", 0, &[]);
+    folder.run("sed -i.old 's/note job where token </note job where tokn </' fixed.toml", 0, &[]);
     folder.run(hunt, 3, &["left out: ", "no field `tokn`"]);
     for events in [1_000, 2_000, 4_000] {
         let hunt = format!("orrery hunt fixed.toml --events {events} --set 'check.goals=[]'");
