@@ -19,9 +19,9 @@ use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;
 use crate::document::error::Problems;
 
-/// The fault model of the protocol of `case`, for its parameters and its size.
+/// The fault model of the protocol of `case`, for its parameters and the size that its seed draws.
 fn model_of(case: &Case, definition: &dyn Definition) -> Option<FaultModel> {
-    Some(definition.with(&case.parameters).ok()?.fault_model(case.nodes))
+    Some(definition.with(&case.parameters).ok()?.fault_model(case.drawn_nodes()))
 }
 
 /// Whether the fault model of `case` has no fault of nodes or links that a swarm could draw.
@@ -141,7 +141,7 @@ fn most_nodes_away(case: &Case, definition: &dyn Definition) -> Option<u32> {
         let world = runner.world();
         if let Event::Action(_) = world.last().event {
             let is_away = |id: &NodeId| world.node(*id).is_none() || world.is_paused(*id);
-            most = most.max(NodeId::all(case.nodes).filter(is_away).count() as u32);
+            most = most.max(NodeId::all(world.node_count()).filter(is_away).count() as u32);
         }
     }
     Some(most)
