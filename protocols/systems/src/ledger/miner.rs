@@ -180,6 +180,12 @@ impl Miner {
         }
         if let Some(mut hash) = block.parent.filter(is_new) {
             let orphan = |hash| self.orphans.iter().find(|orphan| orphan.hash == hash);
+            // The first copy of a fetched ancestor has asked for the next one. If each copy did so, a network that duplicates one
+            // message in ten would multiply the requests by 1.2 for each missing block.
+            let is_fetched = self.orphans.iter().any(|orphan| orphan.parent == Some(block.hash));
+            if is_fetched && orphan(block.hash).is_some() {
+                return;
+            }
             while let Some(parent) = orphan(hash).and_then(|orphan| orphan.parent) {
                 hash = parent;
             }
