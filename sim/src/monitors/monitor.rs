@@ -59,7 +59,8 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
         Changes::ALL
     }
 
-    /// Checks the world after `step`.
+    /// Checks the world after `step`. If a node has crashed inside that event, `world` still has the state in which its handler left
+    /// it. A violation then counts only if the monitor also finds one with that node down.
     ///
     /// # Errors
     /// If an invariant is violated.
@@ -349,6 +350,35 @@ impl<N: Node> Monitors<N> {
         }
         broken
     }
+
+    /// The violations after an event inside which its node has crashed.
+    ///
+    /// The monitors must learn what the node did. For example, a replica that answers and then crashes has received its request. But
+    /// the crash may have cut off effects that belong to the new state, such as the message with the money that a bank has just debited.
+    /// So a monitor that objects to that state judges the event with the node down. Assertions compare a state with its effects, and
+    /// always do so.
+    #[cold]
+    fn broken_in_crash(
+        &mut self,
+        new: Changes,
+        step: &Step<N::Protocol>,
+        before_crash: WorldRef<'_, N>,
+        after_crash: WorldRef<'_, N>,
+    ) -> Vec<(usize, Violation)> {
+        let mut broken = Vec::new();
+        for (place, Watcher { depends_on, monitor }) in self.0.iter_mut().enumerate() {
+            if !depends_on.meets(new) {
+                continue;
+            }
+            let mut informed = monitor.clone();
+            if !monitor.is_assertion() && informed.after(step, before_crash).is_ok() {
+                *monitor = informed;
+            } else if let Err(violation) = monitor.after(step, after_crash) {
+                broken.push((place, violation));
+            }
+        }
+        broken
+    }
 }
 
 impl<N: Node> Panel<N> for Monitors<N> {
@@ -418,6 +448,9 @@ impl<N: Node> Panel<N> for Monitors<N> {
         step: &Step<N::Protocol>,
         world: WorldRef<'_, N>,
     ) -> Vec<(usize, Violation)> {
+        if let Some(before_crash) = step.handled_by.and_then(|id| world.before_crash_of(id)) {
+            return self.broken_in_crash(new, step, before_crash, world);
+        }
         self.broken(new, |monitor| monitor.after(step, world))
     }
 

@@ -109,6 +109,16 @@ impl<'a, N: Node> WorldRef<'a, N> {
         Self { near: self.node(id), near_id: id, ..self }
     }
 
+    /// The same world with the state in which the handler of `id` has left its node. `None` unless that node has crashed inside the
+    /// last event.
+    #[inline]
+    pub(crate) fn before_crash_of(self, id: NodeId) -> Option<Self> {
+        if self.node(id).is_some() || !either!(self.world, world => world.has_crashed_inside(id)) {
+            return None;
+        }
+        Some(self.with_state(id, self.last_state(id)?))
+    }
+
     /// The same world, in which a node has another state.
     #[doc(hidden)]
     #[must_use]
@@ -194,9 +204,10 @@ impl<'a, N: Node> WorldRef<'a, N> {
         either!(self.world, world => world.writes(id))
     }
 
-    /// Whether effects of a node wait for its disk.
+    /// Whether effects of a node wait for its disk. That is also so if it has crashed inside the last event, because its last state
+    /// may never have become durable.
     pub fn waits_for_disk(self, id: NodeId) -> bool {
-        either!(self.world, world => world.waiting_for_disk(id).next().is_some())
+        either!(self.world, world => world.waiting_for_disk(id).next().is_some() || world.has_crashed_inside(id))
     }
 
     /// Whether a sync in the foreground holds back what a node does next.

@@ -90,12 +90,18 @@ impl<N: Node> World<N> {
     /// The restart count with which a node handled the last event, even if it crashed inside it.
     #[inline]
     pub(crate) fn incarnation_in_event(&self, id: NodeId) -> u32 {
+        self.incarnation(id) - u32::from(self.has_crashed_inside(id))
+    }
+
+    /// Whether a node has crashed inside the last event.
+    #[inline]
+    pub(crate) fn has_crashed_inside(&self, id: NodeId) -> bool {
         let is_its_crash =
             |urgent: &Urgent| matches!(urgent, Urgent::CrashedInside { node, .. } if *node == id);
         // The crash comes before all notices about connections, of which there can be a million.
         let mut first =
             self.urgent.iter().take_while(|urgent| !matches!(urgent, Urgent::ConnectionNotice(_)));
-        self.incarnation(id) - u32::from(first.any(is_its_crash))
+        first.any(is_its_crash)
     }
 
     /// When a node last went down.
