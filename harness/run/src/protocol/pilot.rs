@@ -53,6 +53,8 @@ pub struct Pilot {
     pub events_of_nodes: u64,
     /// The number of operations in the calm.
     pub invoked: u64,
+    /// Whether some node has had the role `leader`.
+    pub has_leader: bool,
     /// Whether a workload or a checker program judges the end of a run.
     pub judges_end: bool,
     /// The distributions of the clients' pauses that runs have asked about, each with its mean.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use serde_json::Value as Json;
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::predicate::LEADER;
 use orrery_sim::random::{Domain, Randomness, StreamId};
 use orrery_sim::step::{Arrival, Event, Outcome};
 use orrery_sim::{ClientId, Duration, Node, NodeId, Protocol, SimTime, Value, World};
@@ -208,6 +209,7 @@ impl Observer {
     fn observe_calm(&mut self, world: &World<AnyNode>) {
         let step = world.last();
         self.count_event(world);
+        self.notice_leader(world);
         self.add_behaviours(world);
         if let Event::Arrive { message, kind, arrival: Arrival::Handled, .. } = &step.event
             && self.has_content(kind.name)
@@ -226,9 +228,15 @@ impl Observer {
         }
     }
 
+    fn notice_leader(&mut self, world: &World<AnyNode>) {
+        let node = world.last().handled_by.and_then(|id| world.node(id));
+        self.pilot.has_leader |= node.is_some_and(|node| node.role() == LEADER);
+    }
+
     /// A timer that backs off grows for as long as the silence lasts. So only the first step of each sort counts.
     fn observe_silence(&mut self, world: &World<AnyNode>, start: SimTime) {
         let step = world.last();
+        self.notice_leader(world);
         let is_new = self.add_behaviours(world);
         let has_new_change = step.handled_by.is_some_and(|id| self.add_state(world, id));
         if !(is_new || has_new_change) || !matches!(step.event, Event::Timer { .. }) {

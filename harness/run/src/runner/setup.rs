@@ -6,7 +6,7 @@ use orrery_sim::client::ClientSetup;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Item;
-use orrery_sim::predicate::{EventKind, Predicate};
+use orrery_sim::predicate::{EventKind, LEADER, Predicate};
 use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, Topology, World};
 
 use super::repetition::{Attempt, lacks_operation};
@@ -124,6 +124,7 @@ pub(super) fn draw_case(
         has_kernel: definition.node_kind().has_kernel(),
         keeps_to_swarm: !definition.is_property_test(),
         few_runs: definition.node_kind().few_runs(),
+        lacks_leader: lacks_leader(&*definition, adaptation),
         entries: if adaptation.is_some() || !administration.requests.is_empty() {
             case.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
         } else {
@@ -147,6 +148,17 @@ pub(super) fn draw_case(
         case.clients.timeout = case.clients.patience;
     }
     Ok((definition, case))
+}
+
+/// Whether no node ever has the role `leader`. Nodes that declare no roles show theirs in the pilot run, if there is one.
+fn lacks_leader(definition: &dyn Definition, adaptation: Option<&Adaptation>) -> bool {
+    if let Some(few_runs) = definition.node_kind().few_runs() {
+        return !few_runs.has_leader;
+    }
+    match definition.vocabulary() {
+        Some(vocabulary) => !vocabulary.roles.contains(&LEADER),
+        None => adaptation.is_some_and(|adaptation| !adaptation.pilot.has_leader),
+    }
 }
 
 /// Adds to a drawn case what the host of its programs needs, such as final reads, and then the interventions.

@@ -28,7 +28,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::plan::{
     Action, Cut, DiskFault, Disturbance, Item, LinkFault, MessageFilter, Target, Trigger,
 };
-use orrery_sim::predicate::{Comparison, EventKind, Expr, LEADER, Literal, Path, Root, Who};
+use orrery_sim::predicate::{Comparison, EventKind, Expr, Literal, Path, Root, Who};
 use orrery_sim::random::Draw;
 use orrery_sim::{Duration, DurationRange, Law, NodeId, Order, Predicate, Probability, SimTime};
 
@@ -203,7 +203,7 @@ impl Faults<'_> {
             self.wait(mark.clone(), moment, (from, until), Action::Moment);
             let victim = match tactic.victim {
                 Victim::There => Target::Item(mark.clone()),
-                Victim::Leader => Target::Role(String::from(LEADER)),
+                Victim::Leader => self.leader_or(node),
                 Victim::Any => Target::Node(node),
             };
             let fault = self.aimed_fault(tactic, victim, length, draw);

@@ -20,6 +20,7 @@ use orrery_sim::buggify::SiteChoice;
 use orrery_sim::groups::{Groups, NodeGroup};
 use orrery_sim::ledger::{Family, Group};
 use orrery_sim::plan::{Action, CrashLimit, Target, Trigger};
+use orrery_sim::predicate::LEADER;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
@@ -120,6 +121,7 @@ pub(crate) fn draw_with(
             switches,
             away: vec![],
             few_runs: names.few_runs,
+            lacks_leader: names.lacks_leader,
             power_failure: None,
         };
         // Neither hides a fault that meets a request, so the mix does not switch them off.
@@ -203,6 +205,7 @@ struct Faults<'a> {
     /// The periods in which a fault may take a node away.
     away: Vec<(Family, SimTime, SimTime)>,
     few_runs: Option<FewRuns>,
+    lacks_leader: bool,
     /// When all machines are down.
     power_failure: Option<aims::Window>,
 }
@@ -313,12 +316,17 @@ impl Faults<'_> {
         }
     }
 
-    /// Half of the targets are the current leader, if there is one, because random faults rarely hit it.
+    /// Half of the targets are the current leader, because random faults rarely hit it.
     fn target(&self, family: Family, draw: &mut Draw<'_>) -> Target {
         // Few designs with groups have a leader, and a fault that finds none is skipped.
         let is_leader = draw.below(if self.groups.is_empty() { 2 } else { 8 }) == 0;
         let node = self.victim(family, draw);
-        if is_leader { Target::Role(String::from("leader")) } else { Target::Node(node) }
+        if is_leader { self.leader_or(node) } else { Target::Node(node) }
+    }
+
+    /// The leader. In a protocol without that role, a fault that waited for it would be lost, so it hits `node`.
+    fn leader_or(&self, node: NodeId) -> Target {
+        if self.lacks_leader { Target::Node(node) } else { Target::Role(LEADER.into()) }
     }
 
     fn clocks(&mut self) {
