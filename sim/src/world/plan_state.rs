@@ -13,6 +13,7 @@ use crate::support::sorting::sort_by_key;
 use crate::time::SimTime;
 
 use super::actions::connections::ConnectionNotice;
+use super::actions::overlaps::OpenFault;
 use super::actions::responses::LostResponse;
 use super::actions::upgrades::Upgrading;
 
@@ -40,6 +41,8 @@ pub(super) struct PlanState<O> {
     after_event: BTreeSet<(u64, usize)>,
     /// Items that have triggered but find no node to act on, and until when they wait.
     pub waiting: Vec<(usize, SimTime)>,
+    /// The faults of single nodes that have begun and not ended, the latest last.
+    pub open_faults: Vec<OpenFault>,
 }
 
 /// Finds items by a name or a time. A scan of the plan for each of its items would take quadratic time.
@@ -156,6 +159,7 @@ impl<O> PlanState<O> {
             limits_pauses: false,
             addresses,
             waiting: vec![],
+            open_faults: vec![],
         }
     }
 

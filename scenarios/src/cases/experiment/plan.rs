@@ -4,7 +4,7 @@
 //! another goes by their times: see [`Spans`].
 
 use orrery_harness::Subject;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, NodeId};
 use serde_json::{Value as Json, json};
 
 use super::base::base_of;
@@ -29,6 +29,7 @@ struct Planner<'a> {
     outage: Duration,
     items: Vec<Tree>,
     spans: Spans,
+    origin: Origin,
 }
 
 /// When an item happens.
@@ -73,6 +74,7 @@ pub(super) fn add(
         outage: OUTAGE.min(Duration::from_nanos(end.as_nanos() / 3)),
         items,
         spans,
+        origin,
     };
     let mut faults: Vec<&Fault> = faults.iter().collect();
     faults.sort_by_key(|fault| (fault.kind as u8, order_of_restart(fault)));
@@ -81,11 +83,7 @@ pub(super) fn add(
             planner.who.problems.push(*problem);
         }
     }
-    let mut items = planner.items;
-    if !origin.kept_early_ends() {
-        items = planner.spans.without_early_ends(items, planner.who.nodes);
-    }
-    document.set("plan", Tree::new(document.place.clone(), Value::List(items)));
+    document.set("plan", Tree::new(document.place.clone(), Value::List(planner.items)));
 }
 
 fn text_at(document: &Tree, key: &str, problems: &mut Problems) -> Option<String> {
@@ -214,7 +212,10 @@ impl Planner<'_> {
     fn end(&mut self, fault: &Fault, index: usize, trigger: &Trigger) {
         self.spans.end(index, self.items.len(), trigger.time(self.spans[index].from));
         let span = &self.spans[index];
-        let (action, value) = span.effect.undone(&span.item);
+        // An end that names its fault leaves other faults of that node in force. One that names the node ends them too.
+        let ends_all = self.origin.kept_early_ends() && span.target.parse::<NodeId>().is_ok();
+        let node = if ends_all { span.target.clone() } else { format!("{}.node", span.item) };
+        let (action, value) = span.effect.undone(&node);
         self.items.push(fault.tree.made(&trigger.item(action, value)));
     }
 

@@ -1,14 +1,9 @@
-//! The faults of single nodes as spans of time. A restart finds its crashes here, and no fault ends another.
-//!
-//! ```text
-//! --pause n2@1s..5s    |-------------|      n2 resumes at 5 s
-//! --pause n2@2s..3s        |---|            its own end is left out
-//! ```
+//! The faults of single nodes as spans of time. A restart finds its crashes here.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Index;
 
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::Duration;
 use serde_json::{Value as Json, json};
 
 use super::fault::{Begin, Fault, sum};
@@ -28,16 +23,6 @@ pub(super) enum Effect {
 }
 
 impl Effect {
-    /// A word that is equal for two effects if they can end each other.
-    const fn kind(&self) -> &'static str {
-        match self {
-            Self::Down => "down",
-            Self::Paused => "paused",
-            Self::Drift(_) => "drift",
-            Self::Jump(_) => "jump",
-        }
-    }
-
     /// The value of the action `clock` that causes it.
     pub(super) fn on_clock(&self, node: &str) -> Json {
         match self {
@@ -47,16 +32,15 @@ impl Effect {
         }
     }
 
-    /// The action that ends it at the node of `item`, and its value.
-    pub(super) fn undone(&self, item: &str) -> (&'static str, Json) {
-        let node = format!("{item}.node");
+    /// The action that ends it at `node`, and its value.
+    pub(super) fn undone(&self, node: &str) -> (&'static str, Json) {
         match self {
             Self::Down => ("restart", json!(node)),
             Self::Paused => ("resume", json!(node)),
-            Self::Drift(_) => ("clock", Self::Drift("0%".into()).on_clock(&node)),
+            Self::Drift(_) => ("clock", Self::Drift("0%".into()).on_clock(node)),
             Self::Jump(by) => {
                 let back = by.strip_prefix('-').map_or_else(|| format!("-{by}"), String::from);
-                ("clock", Self::Jump(back).on_clock(&node))
+                ("clock", Self::Jump(back).on_clock(node))
             }
         }
     }
@@ -101,26 +85,6 @@ impl Span {
     fn covers(&self, time: Duration) -> bool {
         let goes_on = self.end_item.is_none() || self.until.is_some_and(|until| until > time);
         goes_on && self.from.is_some_and(|from| from <= time)
-    }
-}
-
-/// The faults of one kind at one node. It is asked in the order of time, so it passes each fault only once.
-#[derive(Default)]
-struct Timeline<'a> {
-    /// Those that have not begun, the latest first.
-    ahead: Vec<&'a Span>,
-    /// Those that have begun, the latest last. Some may have ended.
-    begun: Vec<&'a Span>,
-}
-
-impl<'a> Timeline<'a> {
-    /// The latest fault that begins before `time` and goes on after it.
-    fn around(&mut self, time: Duration) -> Option<&'a Span> {
-        while let Some(span) = self.ahead.pop_if(|span| span.from < Some(time)) {
-            self.begun.push(span);
-        }
-        while self.begun.pop_if(|span| !span.covers(time)).is_some() {}
-        self.begun.last().copied()
     }
 }
 
@@ -256,46 +220,6 @@ impl Spans {
         }
         problems.tolerate(mistake, "it counts as a reboot");
         Ok(ended)
-    }
-
-    /// The items without the ends that lie within another fault of the same node. A clock goes back to the rate of that fault.
-    pub(super) fn without_early_ends(&self, mut items: Vec<Tree>, nodes: Option<u32>) -> Vec<Tree> {
-        let mut spans: Vec<&Span> = self.all.iter().filter(|span| !span.is_of_plan).collect();
-        let mut timelines: BTreeMap<(NodeId, &str), Timeline<'_>> = BTreeMap::new();
-        spans.sort_by_key(|span| span.from);
-        for span in spans.iter().rev() {
-            if let Ok(node) = span.target.parse() {
-                timelines.entry((node, span.effect.kind())).or_default().ahead.push(span);
-            }
-        }
-        let mut is_kept = vec![true; items.len()];
-        spans.sort_by_key(|span| span.until);
-        for span in spans {
-            let Some((place, until)) = span.end_item.zip(span.until) else { continue };
-            let mut outer_at =
-                |node: NodeId| timelines.get_mut(&(node, span.effect.kind()))?.around(until);
-            // The node of a role is unknown, so the other fault must hit all nodes.
-            let outer = match span.target.parse() {
-                Ok(node) => outer_at(node),
-                Err(_) => nodes
-                    .and_then(|nodes| NodeId::all(nodes).map(outer_at).collect::<Option<Vec<_>>>())
-                    .and_then(|mut outers| outers.pop()),
-            };
-            match outer.map(|outer| &outer.effect) {
-                Some(Effect::Down | Effect::Paused) => is_kept[place] = false,
-                Some(Effect::Drift(rate)) => {
-                    let rate = items[place].made(&json!(rate));
-                    items[place].set("clock.drift", rate);
-                }
-                Some(Effect::Jump(_)) | None => {}
-            }
-        }
-        items
-            .into_iter()
-            .zip(is_kept)
-            .filter(|(_, is_kept)| *is_kept)
-            .map(|(item, _)| item)
-            .collect()
     }
 }
 

@@ -152,12 +152,29 @@ fn an_overlap_ends_with_the_outer_fault() {
     let apart = ["faults.pause=n2@100ms..200ms", "faults.pause=n2@200ms..300ms"];
     assert_eq!(of_raft(&apart).len(), 4);
 
-    let clocks = case("raft", &["faults.clock=n2:+10%@1s", "faults.clock=n2:stop@2s..3s"]);
-    let last = &clocks.plan.items.last().unwrap().action;
-    assert!(
-        matches!(last, orrery_sim::plan::Action::ClockRate { ppb: 100_000_000, .. }),
-        "{last:?}"
-    );
+    let clocks =
+        ["duration=1s", "faults.clock=all:+10%@100ms", "faults.clock=leader:stop@500ms..600ms"];
+    let clocks = case("raft", &clocks);
+    let registry = registry();
+    let definition = registry.get("raft").unwrap().definition();
+    let options = orrery_run::spec::RunOptions::default();
+    let runner = orrery_run::runner::Runner::at_end(definition, &clocks, &options).unwrap();
+    for id in orrery_sim::NodeId::all(clocks.nodes) {
+        assert_eq!(runner.world().clock_state(id).ppb(), 100_000_000, "{id}");
+    }
+}
+
+#[test]
+fn a_fault_of_a_role_overlaps_with_one_of_its_node() {
+    let leader = of_raft(&["faults.crash=leader@400ms"])[0].2;
+    for (begin, end) in [("crash", "restart"), ("pause", "resume")] {
+        let of_role = format!("faults.{begin}=leader@400ms..600ms");
+        let with = |when: &str| of_raft(&[&of_role, &format!("faults.{begin}=n{leader}@{when}")]);
+        assert_eq!(with("500ms..800ms"), [(400, begin, leader), (800, end, leader)]);
+        assert_eq!(with("450ms..500ms"), [(400, begin, leader), (600, end, leader)]);
+        assert_eq!(with("500ms"), [(400, begin, leader)]);
+        assert_eq!(with("700ms..800ms").len(), 4);
+    }
 }
 
 #[test]

@@ -10,6 +10,7 @@ pub(super) mod links;
 pub(super) mod machines;
 pub(super) mod messages;
 pub(super) mod nodes;
+pub(super) mod overlaps;
 pub(super) mod requests;
 pub(super) mod responses;
 pub(super) mod shapes;
@@ -181,6 +182,9 @@ impl<N: Node> World<N> {
         if let Some(spared) = self.spared_by_group(item, action) {
             return self.count_and_finish(item, None, Some(spared));
         }
+        if let Some(outlasted) = self.outlasted_end(item, action) {
+            return self.count_and_finish(item, action.family(), Some(outlasted));
+        }
         let outcome = match action {
             Action::Crash { node, .. } => {
                 self.resolve(node).map(|id| self.do_crash(item, id)).transpose()?
@@ -244,7 +248,10 @@ impl<N: Node> World<N> {
                 Some(ActionOutcome { client: Some(*client), ..outcome("request", to) })
             }
             Action::ClockRate { node, ppb } => match self.resolve_for(item, node) {
-                Some(id) => Some(self.do_clock_rate(id, *ppb)?),
+                Some(id) => {
+                    let ppb = self.next_rate(item, node, *ppb);
+                    Some(self.do_clock_rate(id, ppb)?)
+                }
                 None => None,
             },
             Action::Upgrade(node) => {
@@ -297,6 +304,7 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         outcome: ActionOutcome,
     ) -> Result<(), QueueError> {
+        self.track_open_faults(item, &outcome);
         if let Some(index) = item {
             return self.finish_item(index, outcome.node, outcome);
         }

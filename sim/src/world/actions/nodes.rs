@@ -74,7 +74,7 @@ impl<N: Node> World<N> {
         Some(ActionOutcome { detail, ..spared(action.word(), id) })
     }
 
-    fn limit_of(&self, item: Option<usize>) -> Option<&CrashLimit> {
+    pub(super) fn limit_of(&self, item: Option<usize>) -> Option<&CrashLimit> {
         let limit = self.plan.crash_limit.as_ref();
         limit.filter(|limit| item.is_some_and(|item| limit.items.contains(&item)))
     }
