@@ -333,6 +333,7 @@ impl Runner {
         let case = &self.case;
         let mut invariants = BTreeMap::new();
         for (index, name) in self.monitors.names().into_iter().enumerate() {
+            let name = self.invariant_name(index, name);
             invariants.insert(name.to_string(), !self.violated.contains_key(&index));
         }
         invariants.extend(self.optional_checks().map(|(name, has_held)| (name.into(), has_held)));

@@ -102,7 +102,7 @@ impl Runner {
                     self.monitors.liveness_rules().contains(&(index, violation.rule));
                 PropertyResult {
                     violates_liveness,
-                    ..kind.violated(name, &violation.facts.join("; "))
+                    ..kind.violated(self.invariant_name(index, name), &violation.facts.join("; "))
                 }
             } else if let Some(failure) = host_failure {
                 kind.violated(name, &failure.facts.join("; "))
@@ -127,6 +127,14 @@ impl Runner {
             });
         }
         results
+    }
+
+    /// The name under which the monitor with this index and `name` has its result. A monitor can check several rules, as Raft's One Vote
+    /// per Term also checks Terms Increase. A violation then has the name of its rule. The name of a group of assertions covers them all.
+    pub(super) fn invariant_name(&self, index: usize, name: &'static str) -> &'static str {
+        let Some(violation) = self.violated.get(&index) else { return name };
+        let is_taken = self.is_monitor(violation.rule);
+        if is_taken || self.monitors.assertions().contains(&name) { name } else { violation.rule }
     }
 
     /// The checks that the case has asked for beside the invariants, and whether each has held.
