@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use orrery_sim::NodeId;
 use orrery_sim::base::Base;
+use orrery_sim::client::HistoryKind;
+use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Disturbance, Trigger};
 use orrery_sim::suggest::closest;
 use orrery_sim::units::Purpose;
@@ -13,9 +16,12 @@ use crate::checks::administration;
 use crate::checks::checklist::Checklist;
 use crate::histories::history::{self, Judgement};
 use crate::protocol::upgrade;
+use crate::spec::case::Case;
 use crate::verdict::failure::Failure;
 use crate::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::verdict::report::{self, FailureKind, Report, Verdict};
+
+const IDLE: &str = "no message arrived, and no request was answered";
 
 impl Runner {
     /// The report of a run that has ended.
@@ -264,7 +270,10 @@ impl Runner {
 
     /// The checklist with the evidence of this run. It marks the results that a sweep must have from some run.
     fn filled_checklist(&mut self) -> Checklist {
-        let named = self.empty_checklist();
+        let mut named = self.empty_checklist();
+        if self.failure.is_none() && !self.is_cut_short() && self.was_idle() {
+            self.withdraw_invariants(&mut named);
+        }
         // The results come first, so that the list has their order.
         let mut list = Checklist::default();
         for result in &mut self.properties {
@@ -289,24 +298,50 @@ impl Runner {
         {
             list.record_incomplete(skipped.not_checked_sentence());
         }
-        if list.verdict() == Verdict::Pass && self.was_idle() {
-            list.record_incomplete("a run without requests and messages tests no rule");
-        }
         list
     }
 
-    /// Whether a protocol with a base had nothing to do, as a store without clients. Other nodes may work alone, on their timers,
-    /// and a goal shows what they have done.
+    /// Turns the invariants that have held in an idle run into required ones that were not checked. So the run is unknown, but another
+    /// run of a sweep can make up for it.
+    fn withdraw_invariants(&mut self, named: &mut Checklist) {
+        for result in &mut self.properties {
+            if result.kind == PropertyKind::Invariant && result.status == PropertyStatus::Held {
+                *result = result.kind.not_checked(&result.name, IDLE);
+                named.require(result.kind, &result.name, IDLE);
+            }
+        }
+    }
+
+    /// Whether nothing has happened that could have broken a rule. In a run with goals, they show what the nodes have done.
     fn was_idle(&self) -> bool {
+        let Case { clients, swarm, checks, .. } = &*self.case;
+        let world = &self.world;
+        let has_workload = clients.count > 0 && clients.workload.is_some();
         // Clients without a workload wait for a person, as in free play. Nobody steps through a sweep.
-        let awaits_person = 0 < self.case.clients.count && self.case.swarm.is_none();
+        let awaits_person =
+            clients.count > 0 && !has_workload && swarm.is_none() && world.history().is_empty();
+        let mut history = world.history().iter();
+        let has_answered =
+            history.any(|it| matches!(it.what, HistoryKind::Ok(_) | HistoryKind::Fail));
+        if awaits_person || self.is_driven || has_answered || !checks.goals.is_empty() {
+            return false;
+        }
+        let counters = world.counters();
+        let messages = counters.total();
         // A round can do without messages: the holder of a token enters its critical section at once.
-        let needs_work = |base: &Base| base.units.iter().all(|kind| kind.purpose != Purpose::Round);
-        self.definition.base().is_some_and(needs_work)
-            && !awaits_person
-            && self.case.checks.goals.is_empty()
-            && self.world.history().is_empty()
-            && self.world.counters().total().sent == 0
+        let needs_messages =
+            |base: &Base| base.units.iter().all(|kind| kind.purpose != Purpose::Round);
+        if messages.sent == 0 && self.definition.base().is_some_and(needs_messages) {
+            return true;
+        }
+        // Other nodes may work alone, on their timers or when they restart. Some even do all their work when they start, as the only
+        // node of an election does. So they count as idle only if something has kept them from their work.
+        let effective = |family| world.ledger().tally(family).effective;
+        let has_worked =
+            messages.delivered > 0 || counters.timers > 0 || effective(Family::Restart) > 0;
+        let is_stopped = effective(Family::Crash) > 0
+            || NodeId::all(world.node_count()).any(|id| world.is_paused(id));
+        !has_worked && (is_stopped || has_workload || messages.sent > 0)
     }
 
     /// The first skipped property, if no property was checked. Assertions do not count: they also hold if nothing happens.
