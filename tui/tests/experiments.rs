@@ -334,8 +334,9 @@ fn after_an_intervention_the_base_tells_the_run() {
     folder.write("p.toml", &format!("{plan}goals = false"));
     let output = folder.typed("run paxos/first-decree --plan p.toml");
     let text = out(&output);
-    assert!(output.status.success() && has(&text, "n3 learn that blue is chosen"), "{text}");
-    assert!(text.contains("not checked: the scenario's goals"), "{text}");
+    assert_eq!(output.status.code(), Some(3), "{text}");
+    assert!(has(&text, "n3 learn that blue is chosen"), "{text}");
+    assert!(has(&text, "the goal was written for other conditions"), "{text}");
 }
 
 #[test]

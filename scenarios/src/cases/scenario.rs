@@ -116,7 +116,7 @@ impl Scenario {
         Self { plan_file: Some(plan_file), ..self }
     }
 
-    /// The scenario without the adjustments that help a person who types options. It keeps its goals with any plan or size, and an
+    /// The scenario without the adjustments that help a person who types options. Its goals bind with any plan or size, and an
     /// override of `nodes` changes no variable. Hunts, lessons and assignments read it so, because they state all that they mean.
     #[doc(hidden)]
     #[must_use]
@@ -305,6 +305,7 @@ impl Scenario {
             case.title.clone_from(&self.name);
         }
         case.seed = seed.unwrap_or(case.seed);
+        self.keep_to_own_seed(&mut case, subject);
         let more = bugs.iter().filter(|bug| !case.bugs.contains(bug)).cloned().collect::<Vec<_>>();
         case.bugs.extend(more);
         if let Some(swarm) = &self.recorded_swarm {
@@ -325,7 +326,7 @@ impl Scenario {
     }
 
     /// The document in the full format, which the reader knows. `None` after an error that would cause further ones.
-    fn completed(
+    pub(crate) fn completed(
         &self,
         document: &Tree,
         subject: Option<&Subject>,
@@ -351,12 +352,25 @@ impl Scenario {
         Some(ready)
     }
 
-    /// The document with the overrides, and its protocol.
+    /// The document with the overrides and with the notes and goals that fit them, and its protocol.
     pub(crate) fn changed<'r>(
         &self,
         registry: &'r Registry,
         overrides: &[Override],
         bugs: &[String],
+        problems: &mut Problems,
+    ) -> (Tree, Option<&'r Subject>) {
+        let (mut document, subject) = self.with_overrides(registry, overrides, problems);
+        self.select_notes(&mut document, overrides, bugs, problems);
+        self.leave_script(&mut document, registry, overrides, subject);
+        (document, subject)
+    }
+
+    /// The document with the overrides, and its protocol.
+    pub(crate) fn with_overrides<'r>(
+        &self,
+        registry: &'r Registry,
+        overrides: &[Override],
         problems: &mut Problems,
     ) -> (Tree, Option<&'r Subject>) {
         let mut document = compare::choose(&self.document, overrides, problems);
@@ -392,8 +406,6 @@ impl Scenario {
         {
             document.set(&knob, nodes.clone());
         }
-        self.select_notes(&mut document, overrides, bugs, problems);
-        self.leave_script(&mut document, overrides, subject);
         (document, subject)
     }
 }

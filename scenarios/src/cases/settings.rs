@@ -12,6 +12,7 @@ use orrery_sim::suggest::did_you_mean;
 use serde::{Serialize, Serializer};
 
 use crate::cases::compare::COMPARE;
+use crate::cases::experiment::builtin_registry;
 use crate::cases::overrides::{Override, value_in};
 use crate::cases::scenario::Scenario;
 use crate::document::error::{Problem, Problems};
@@ -100,7 +101,7 @@ impl Scenario {
             changed.map(|it| format!("{}: {}", it.label, it.chosen().label)).collect();
         if crate::cases::catalogue::is_builtin(self.name(), self.text())
             && words.is_empty()
-            && self.is_off_script(overrides)
+            && self.is_off_script(&builtin_registry(), overrides)
         {
             return format!("{} with your changes", self.name());
         }

@@ -82,13 +82,14 @@ impl PlanFile {
         bugs: &[String],
     ) -> Result<String, PlanFileError> {
         let seed = (case.seed != scenario.default_seed()).then_some(case.seed);
-        let drops_goals =
-            case.checks.goals.is_empty() && scenario.is_script() && scenario.has_goals(overrides);
+        let has_tentative_goals = case.checks.has_tentative_goals
+            && !case.checks.goals.is_empty()
+            && scenario.is_script();
         let options = Options {
             seed,
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
-            drops_goals,
+            has_tentative_goals,
             runs_until: case.runs_until,
         };
         checked(&case.scenario, &options, case.only_interventions, &case.interventions)

@@ -56,11 +56,6 @@ pub(super) fn explore(
     if let Some(text) = &arguments.find {
         return super::question::explore(cli, resolved, text, arguments, output);
     }
-    if resolved.scenario.drops_goals(&resolved.overrides) {
-        Output::aside(
-            "note: the scenario's goals are not checked, because these settings leave its script",
-        );
-    }
     let started = std::time::Instant::now();
     let explored = search(&resolved, arguments, None)?;
     let exploration = &explored.exploration;

@@ -58,7 +58,7 @@ impl LiveSession {
             _ => self.current.clone(),
         };
         if self.is_script {
-            case.checks.goals.clear();
+            case.checks.has_tentative_goals = true;
         }
         first.adopt(&case)?;
         while first.event() < event && first.step().is_some() {}

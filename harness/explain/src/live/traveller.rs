@@ -73,14 +73,14 @@ impl Traveller {
         interventions.starts_with(self.runner.interventions())
     }
 
-    /// Takes over what `case` has gained since this copy of the run was made: interventions, a later end, and the loss of its goals.
+    /// Takes over what `case` has gained since this copy of the run was made: interventions, a later end, and tentative goals.
     pub(super) fn adopt(&mut self, case: &Case) -> Result<(), CaseError> {
         self.runner.intervene(&case.interventions)?;
         if let Some(end) = case.runs_until {
             self.runner.run_until(end);
         }
-        if case.checks.goals.is_empty() {
-            self.runner.drop_goals();
+        if case.checks.has_tentative_goals {
+            self.runner.make_goals_tentative();
         }
         Ok(())
     }

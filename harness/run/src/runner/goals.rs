@@ -46,6 +46,8 @@ pub(super) struct GoalState {
     /// The event from which it counts, if its closure was true there. That decides only if the nodes are idle from then on.
     true_at_start: Option<Moment>,
     pub lasting: Option<Lasting>,
+    /// Why a lasting goal was missed, if that does not fail the run.
+    pub first_miss: Option<String>,
     /// Whether a goal that must recur has happened more than once.
     has_recurred: bool,
     /// The first comparison that could not be made. The goal may have been reached there, so it cannot fail.
@@ -89,6 +91,7 @@ impl GoalState {
             reached: None,
             true_at_start: None,
             lasting: case.checks.lasting(&goal.name),
+            first_miss: None,
             has_recurred: false,
             undecided: None,
             fields: Sightings::of(&goal.when),
@@ -418,7 +421,15 @@ impl Runner {
         // All goals are updated, so that the report is right about each. The first one that fails ends the run.
         let mut first_missed = None;
         for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
+            // A goal that does not end the run must stay missed, even if it comes true again.
+            if state.first_miss.is_some() {
+                continue;
+            }
             if let Some(reason) = state.update_lasting(goal, &self.world) {
+                if !self.case.has_binding_goals() {
+                    state.first_miss = Some(reason);
+                    continue;
+                }
                 first_missed.get_or_insert((goal.name.clone(), reason));
             }
         }

@@ -477,11 +477,10 @@ impl Runner {
         self.incomplete.first().map(String::as_str)
     }
 
-    /// Goes on without the goals of the case.
-    pub fn drop_goals(&mut self) {
-        if !self.goals.is_empty() {
-            self.goals.clear();
-            self.case_mut().checks.goals.clear();
+    /// Makes the goals of the case [tentative](crate::spec::Checks::has_tentative_goals) from now on.
+    pub fn make_goals_tentative(&mut self) {
+        if !self.case.checks.has_tentative_goals {
+            self.case_mut().checks.has_tentative_goals = true;
         }
     }
 

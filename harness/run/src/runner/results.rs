@@ -255,16 +255,33 @@ impl Runner {
         if self.are_goals_excused() {
             return kind.not_checked(name, "a node lists members of which no majority is up");
         }
-        if let Some(reason) = state.missed_deadline(goal, self.case.stop_at) {
-            return kind.violated(name, &reason);
+        let missed_deadline = || state.missed_deadline(goal, self.case.stop_at);
+        if let Some(reason) = state.first_miss.clone().or_else(missed_deadline) {
+            return self.missed_result(name, &reason);
         }
         if !is_reached {
-            return kind.violated(name, &state.why_not_reached(goal, self.case.stop_at));
+            return self.missed_result(name, &state.why_not_reached(goal, self.case.stop_at));
         }
         if state.must_yet_recur() {
             return kind
                 .not_checked(name, "it happened once, and the run ended before it had to recur");
         }
         kind.held(name)
+    }
+
+    /// The result of a goal that was missed for this reason.
+    fn missed_result(&self, name: &str, reason: &str) -> PropertyResult {
+        let kind = PropertyKind::Goal;
+        if self.case.checks.has_tentative_goals {
+            // The miss may be a bug, so no other run of a sweep makes up for it.
+            kind.undecided(
+                name,
+                &format!("{reason}, but the goal was written for other conditions"),
+            )
+        } else if self.case.has_other_seed() {
+            kind.not_checked(name, &format!("{reason}, but the goal was written for another seed"))
+        } else {
+            kind.violated(name, reason)
+        }
     }
 }

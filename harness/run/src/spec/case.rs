@@ -79,6 +79,18 @@ impl Case {
         self.stop_at.max(self.runs_until.unwrap_or(SimTime::ZERO))
     }
 
+    /// Whether its goals and its expected verdict were written for another seed.
+    #[doc(hidden)]
+    pub fn has_other_seed(&self) -> bool {
+        self.checks.only_seed.is_some_and(|seed| seed != self.seed)
+    }
+
+    /// Whether a run fails if it misses a goal.
+    #[doc(hidden)]
+    pub fn has_binding_goals(&self) -> bool {
+        !self.checks.has_tentative_goals && !self.has_other_seed()
+    }
+
     /// The same without random faults that are still to be drawn, and without interventions.
     #[doc(hidden)]
     pub fn with_plan_only(self) -> Self {

@@ -43,6 +43,11 @@ pub struct Checks {
     pub history: Option<HistoryCheck>,
     /// What must happen in every run.
     pub goals: Vec<Goal>,
+    /// Whether the goals were written for other conditions, such as other links. A correct protocol may then miss them, so a run that
+    /// does is unknown.
+    pub has_tentative_goals: bool,
+    /// The only seed for which the goals and the expected verdict were written, if they do not hold for all.
+    pub only_seed: Option<u64>,
     /// The goals that must last, by their names.
     pub lasting_goals: Vec<(Lasting, String)>,
     /// The fields that must become equal at all members, by the names of their goals.

@@ -214,7 +214,7 @@ impl Outcome {
         token: &dyn Fn(u64) -> String,
     ) -> Self {
         // The faults of one run can keep a property from being checked. The sweep needs it in some run.
-        let is_excused = header.expected == Verdict::Pass && checklist.lacks_only_evidence();
+        let is_excused = report.expected == Verdict::Pass && checklist.lacks_only_evidence();
         let mut probes = report.probes;
         let of = |name: &String| probes.remove(name).unwrap_or(0);
         let listed = header.probes.iter().map(of).collect();

@@ -82,14 +82,24 @@ fn setting(document: &Tree, subject: Option<&Subject>) -> Tree {
     base
 }
 
-/// Whether the random faults of `document` come with goals that its runs leave out.
-pub(super) fn leaves_out_goals(document: &Tree, subject: &Subject) -> bool {
-    starts_from_base(document)
-        && is_random(document)
-        && base_of(Some(subject)).is_some()
-        && document.at("check.goals").is_none()
-        && chaos(document, subject).is_some_and(|chaos| chaos.at("check.goals").is_some())
-        && setting(document, Some(subject)).at("check.goals").is_none()
+/// Lets a run that misses a goal of `document` be unknown in place of failing.
+pub(super) fn make_goals_tentative(document: &mut Tree) {
+    if document.at("check.goals").is_some() {
+        document.set("check.tentative_goals", document.made(&json!(true)));
+    }
+}
+
+/// Whether an override states goals. The user's own goals always bind.
+pub(super) fn states_goals(overrides: &[Override]) -> bool {
+    overrides.iter().any(|change| change.key.starts_with("check.goals"))
+}
+
+/// Makes the goals of the random faults in `chaos` tentative, unless `document` has goals of its own, which must bind.
+pub(super) fn loosen_goals(chaos: &mut Tree, document: &Tree) {
+    if document.at("check.goals").is_some() || document.at("check.converge").is_some() {
+        chaos.remove("check.goals");
+    }
+    make_goals_tentative(chaos);
 }
 
 /// Adds each key of the base that `document` lacks, also inside its tables.
@@ -169,16 +179,17 @@ fn random(document: &Tree, subject: &Subject) -> Option<Tree> {
     let is_changed = keys.any(|key| document.at(key).is_some_and(|own| differs(own, base.at(key))))
         || end(document).is_some_and(|own| Some(own) < end(&base));
     // The deadlines of its goals fit only its own links, clients and timeouts.
-    if is_changed {
-        base.remove("check.goals");
-    }
+    let mut fits_goals = !is_changed;
     if let Some(nodes) = document.at("nodes").and_then(Tree::as_count) {
         base.remove("swarm.nodes");
         let parameters = base.at("parameters").map_or_else(|| json!({}), Tree::to_json);
         if subject.complete_parameters(&parameters, nodes).is_err() {
             base.remove("parameters");
-            base.remove("check.goals");
+            fits_goals = false;
         }
+    }
+    if !fits_goals {
+        loosen_goals(&mut base, document);
     }
     // The user has named neither these probes nor these faults. One node, for example, has no link to cut.
     if is_changed || document.at("nodes").is_some() {

@@ -36,7 +36,7 @@ use crate::document::tree::Tree;
 pub(crate) use base::{inherit_before, starts_from_base};
 pub(crate) use fault::{Kind as FaultKind, first_time};
 pub(crate) use named_base::{ALGORITHM_KEYS, history_of_base};
-pub(crate) use names::{protocol_named, variant_named};
+pub(crate) use names::{builtin_registry, protocol_named, variant_named};
 
 /// The key that asks for the protocol's usual random faults.
 pub(crate) const RANDOM_FAULTS: &str = "random_faults";

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 use super::base::{self, base_of, starts_from_base};
 use super::named::Named;
 use super::names::{builtin_registry, protocol_named};
-use super::{FaultKind, RANDOM_FAULTS, fault, short};
+use super::{FaultKind, fault, short};
 use crate::cases::catalogue::Catalogue;
 use crate::cases::compare::{self, PROTOCOL};
 use crate::cases::overrides::Override;
@@ -54,7 +54,7 @@ impl Scenario {
             &mut Problems::default(),
         );
         if chaos.is_some() {
-            self.adapt_chaos(&mut setting, document, overrides);
+            self.adapt_chaos(&mut setting, document, overrides, registry.get(named.protocol()));
         }
         if let Some(end) = end {
             base::lengthen(&mut setting, end);
@@ -107,10 +107,16 @@ impl Scenario {
     }
 
     /// Removes what the user's own keys and options make false in the setting of the random faults.
-    fn adapt_chaos(&self, chaos: &mut Tree, document: &Tree, overrides: &[Override]) {
-        if self.changes_setting(overrides) {
+    fn adapt_chaos(
+        &self,
+        chaos: &mut Tree,
+        document: &Tree,
+        overrides: &[Override],
+        subject: Option<&Subject>,
+    ) {
+        if self.changes_setting(chaos, overrides, subject) {
             // Its deadlines and probes fit only its own links, clients and timeouts.
-            chaos.remove("check.goals");
+            base::loosen_goals(chaos, &self.document_with(overrides));
             chaos.remove("check.sometimes");
             chaos.set("check.harmless", chaos.made(&json!(Family::ALL.map(Family::name)[..])));
         }
@@ -122,22 +128,23 @@ impl Scenario {
         }
     }
 
-    /// Whether the file or an option states more than the protocol, its size and its checks.
-    fn changes_setting(&self, overrides: &[Override]) -> bool {
-        let others: Vec<Override> =
-            overrides.iter().filter(|it| it.key != RANDOM_FAULTS).cloned().collect();
+    /// Whether the file or an option changes more of `chaos` than its size and its checks.
+    fn changes_setting(
+        &self,
+        chaos: &Tree,
+        overrides: &[Override],
+        subject: Option<&Subject>,
+    ) -> bool {
+        let mut changed = chaos.clone();
+        for change in overrides {
+            change.apply(&mut changed, subject, &mut Problems::default());
+        }
         let settings = base::INHERITED.into_iter().filter(|key| !["nodes", "check"].contains(key));
         let mut keys = settings.chain(FaultKind::all().map(FaultKind::word)).chain(base::WORLD);
-        self.has_other_conditions(&others)
-            || (!self.is_whole_base() && keys.any(|key| self.document().at(key).is_some()))
-    }
-
-    /// Whether the `chaos` scenario of its name has goals that the runs with these overrides leave out.
-    pub(super) fn leaves_out_goals_of_name(&self, overrides: &[Override]) -> bool {
-        let named = self.named_base(self.document(), &builtin_registry());
-        let chaos = named.and_then(|named| self.chaos_in_place_of_base(named, overrides));
-        chaos.is_some_and(|chaos| chaos.at("check.goals").is_some())
-            && self.changes_setting(overrides)
+        keys.any(|key| {
+            let is_in_file = !self.is_whole_base() && self.document().at(key).is_some();
+            is_in_file || changed.at(key).map(Tree::to_json) != chaos.at(key).map(Tree::to_json)
+        })
     }
 }
 

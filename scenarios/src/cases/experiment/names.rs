@@ -36,7 +36,7 @@ static BUILTIN: LazyLock<Vec<(&str, &Base)>> = LazyLock::new(|| {
 });
 
 /// The protocols that come with Orrery, if this build has them.
-pub(super) fn builtin_registry() -> Registry {
+pub(crate) fn builtin_registry() -> Registry {
     #[cfg(feature = "builtin")]
     let registry = crate::registry();
     #[cfg(not(feature = "builtin"))]

@@ -1,4 +1,4 @@
-//! What a pass must not hide: the goals, faults and requests that a run lacks.
+//! What a pass must not hide: the faults and requests that a run lacks.
 
 use orrery_harness::Subject;
 use orrery_run::spec::Case;
@@ -6,8 +6,9 @@ use orrery_sim::SimTime;
 use orrery_sim::plan::Action;
 use serde_json::json;
 
-use super::base::{chaos, leaves_out_goals, usual};
+use super::base::{chaos, usual};
 use super::fault_model::tolerates_no_faults;
+use super::names::builtin_registry;
 use crate::cases::catalogue::is_builtin;
 use crate::cases::overrides::Override;
 use crate::cases::scenario::Scenario;
@@ -25,15 +26,6 @@ impl Scenario {
         is_idle: bool,
     ) -> Vec<String> {
         let mut remarks = vec![];
-        if self.drops_goals(overrides) {
-            remarks.push(String::from("the scenario's goals, because this run leaves its script"));
-        }
-        let document = self.document_for(overrides, Some(subject));
-        if leaves_out_goals(&document, subject) || self.leaves_out_goals_of_name(overrides) {
-            remarks.push(String::from(
-                "the goals that come with these random faults, because their deadlines fit only the usual setting",
-            ));
-        }
         if overrides.iter().any(Override::sets_end) {
             remarks.extend(quiet_end(case));
         }
@@ -43,7 +35,9 @@ impl Scenario {
             ));
         }
         let is_builtin = is_builtin(self.name(), self.text()) || self.is_whole_base();
-        if self.saved_failure().is_some() || (is_builtin && !self.is_off_script(overrides)) {
+        if self.saved_failure().is_some()
+            || (is_builtin && !self.is_off_script(&builtin_registry(), overrides))
+        {
             return remarks;
         }
         let mut items = case.plan.items.iter().chain(&case.interventions);
@@ -52,7 +46,7 @@ impl Scenario {
         // A machine can work by itself, and its goals and its checker see what it prints.
         let is_watched = !case.checks.goals.is_empty() || !case.parameters["checker"].is_null();
         if is_idle && !has_requests && !(is_watched && subject.name() == "linux") {
-            remarks.push(idle(case, &document, subject));
+            remarks.push(idle(case, &self.document_for(overrides, Some(subject)), subject));
         }
         remarks
     }

@@ -44,7 +44,7 @@ pub(crate) struct Options {
     pub overrides: Vec<Override>,
     pub bugs: Vec<String>,
     /// Whether it has `goals = false`.
-    pub drops_goals: bool,
+    pub has_tentative_goals: bool,
     pub runs_until: Option<SimTime>,
 }
 
@@ -66,7 +66,7 @@ impl Options {
                 options.bugs.extend(text(tree, problems).map(String::from));
             }
         }
-        options.drops_goals =
+        options.has_tentative_goals =
             fields.get("goals").and_then(|it| boolean(it, problems)) == Some(false);
         options.runs_until = fields.get("runs_until").and_then(|tree| time(tree, problems));
         options
@@ -156,9 +156,9 @@ impl PlanFile {
         &self.options.bugs
     }
 
-    /// Whether a built-in story leaves out its goals with it. Other plans keep them: they may be counterexamples of a goal.
-    pub(crate) const fn drops_goals(&self) -> bool {
-        self.options.drops_goals
+    /// Whether the goals of a built-in story are tentative with it. With other plans they bind: they may be counterexamples of a goal.
+    pub(crate) const fn has_tentative_goals(&self) -> bool {
+        self.options.has_tentative_goals
     }
 
     /// The later end to which its run goes on.

@@ -39,7 +39,7 @@ pub(crate) fn checked(
     }
     text += &list("set", &options.overrides);
     text += &list("bugs", &options.bugs);
-    if options.drops_goals {
+    if options.has_tentative_goals {
         text += "goals = false\n";
     }
     if let Some(end) = options.runs_until {

@@ -100,6 +100,8 @@ fn add_goals(
     context: &ReadContext<'_>,
     problems: &mut Problems,
 ) {
+    checks.has_tentative_goals =
+        fields.get("tentative_goals").and_then(|tree| boolean(tree, problems)) == Some(true);
     if let Some(goals) = fields.get("goals") {
         for tree in list(goals, "`goals`", problems) {
             let Some((goal, lasting)) = goal(tree, context, problems) else { continue };

@@ -346,6 +346,9 @@ fn checks(case: &Case) -> String {
     }
     let goals: Vec<String> = checks.goals.iter().map(|each| goal(each, checks)).collect();
     rows(&CHECK, "goals", &goals, &mut lines);
+    if !goals.is_empty() && !case.has_binding_goals() {
+        lines.push(CHECK.line("tentative_goals", true));
+    }
     if !checks.sometimes.is_empty() {
         lines.push(CHECK.line("sometimes", names(&checks.sometimes)));
     }

@@ -296,7 +296,12 @@ impl Worlds {
     fn case(&self, scenario: &Scenario, drawn: &[Override]) -> Result<Case, ScenarioErrors> {
         let overrides = [drawn, &self.overrides].concat();
         if self.overrides.iter().any(|change| change.option().is_some()) {
-            return scenario.case(&self.registry, None, &overrides, &self.bugs);
+            let mut case = scenario.case(&self.registry, None, &overrides, &self.bugs)?;
+            // A hunt looks only for failures, and never passes. So it need not wait for goals that cannot fail a run.
+            if case.checks.has_tentative_goals {
+                case.checks.goals.clear();
+            }
+            return Ok(case);
         }
         // The sizes that a hunt draws itself leave no script, so its seeds keep their worlds and their goals.
         scenario.clone().into_literal().case(&self.registry, None, &overrides, &self.bugs)

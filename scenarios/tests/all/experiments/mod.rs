@@ -231,30 +231,32 @@ fn tokens_and_written_files_repeat_the_run() {
 }
 
 #[test]
-fn only_a_built_in_script_loses_its_goals() {
-    for change in ["nodes=7", "faults.crash=n1", "latency=300ms"] {
+fn only_a_built_in_script_gets_tentative_goals() {
+    for change in ["nodes=7", "faults.crash=n1", "latency=300ms", "link.loss=40%", "disk.sync=9ms"]
+    {
         let left = case("paxos/first-decree", &[change]);
-        assert!(left.checks.goals.is_empty() && left.narration.is_empty(), "{change}");
+        assert!(left.checks.has_tentative_goals && left.narration.is_empty(), "{change}");
         let own = Scenario::from_text("mine.toml", load("paxos/first-decree").text()).unwrap();
         let own = own.case(&registry(), None, &overrides(&[change]), &[]).unwrap();
-        assert_eq!((own.checks.goals.len(), own.narration.len()), (3, 0), "{change}");
+        assert!(own.has_binding_goals() && own.narration.is_empty(), "{change}");
+        assert_eq!((left.checks.goals.len(), own.checks.goals.len()), (3, 3), "{change}");
     }
     assert!(case("raft/small", &["clients=1"]).checks.linearizable.is_some());
     let offered = case("raft/election", &["servers=7"]);
-    assert!(!offered.checks.goals.is_empty() && !offered.narration.is_empty());
-    assert!(!case("raft/chaos", &["nodes=3"]).checks.goals.is_empty());
+    assert!(offered.has_binding_goals() && !offered.narration.is_empty());
+    assert!(case("raft/chaos", &["nodes=3"]).has_binding_goals());
 }
 
 #[test]
 fn a_saved_plan_has_the_goals_of_its_run() {
     let script = load("paxos/first-decree");
-    for goals in [0, 3] {
+    for is_tentative in [true, false] {
         let mut run = case("paxos/first-decree", &[]);
-        run.checks.goals.truncate(goals);
+        run.checks.has_tentative_goals = is_tentative;
         let text = orrery_scenarios::PlanFile::write_run(&script, &run, &[], &[]).unwrap();
         let plan = orrery_scenarios::PlanFile::from_text("p.toml", &text).unwrap();
         let again = script.clone().with_plan(plan).case(&registry(), None, &[], &[]).unwrap();
-        assert_eq!(again.checks.goals.len(), goals, "{text}");
+        assert_eq!(again.checks.has_tentative_goals, is_tentative, "{text}");
     }
 }
 

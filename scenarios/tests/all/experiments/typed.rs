@@ -260,7 +260,7 @@ fn an_override_changes_one_value_of_the_base() {
 }
 
 #[test]
-fn goals_stay_or_are_named_as_not_checked() {
+fn goals_of_random_faults_bind_only_in_their_setting() {
     for (change, stays) in [
         ("clients=5", true),
         ("duration=60s", true),
@@ -269,10 +269,8 @@ fn goals_stay_or_are_named_as_not_checked() {
     ] {
         let settings = ["random_faults=true", change];
         let case = case("paxos", &settings);
-        let subject = registry().get("paxos").unwrap().clone();
-        let remarks = load("paxos").unchecked(&case, &overrides(&settings), &subject, false);
-        assert_eq!(!case.checks.goals.is_empty(), stays, "{change}");
-        assert_eq!(remarks.iter().any(|it| it.contains("goals")), !stays, "{change}");
+        assert!(!case.checks.goals.is_empty(), "{change}");
+        assert_eq!(case.has_binding_goals(), stays, "{change}");
     }
 }
 

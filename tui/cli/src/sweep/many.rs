@@ -1,7 +1,5 @@
 //! `orrery sweep 'raft/*'`: sweeps each scenario of the catalogue whose name matches a pattern.
 
-use std::ops::Range;
-
 use orrery_run::text::shell_word;
 use orrery_scenarios::{Override, Scenario};
 use orrery_search::sweep::{Shard, SweepOptions, SweepResults};
@@ -107,7 +105,7 @@ fn parts(scenario: &Scenario, set: &[Override]) -> Vec<Option<Override>> {
 }
 
 fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepResults, CliError> {
-    let seeds = seeds(&resolved.scenario, &arguments.seeds.0);
+    let seeds = arguments.seeds.0.clone();
     let bar = progress(Shard::WHOLE.len(&seeds), is_silent);
     let options = SweepOptions {
         jobs: arguments.jobs,
@@ -118,16 +116,6 @@ fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepR
     let (subject, case) = (&resolved.subject, &resolved.case);
     let sweep = subject.sweep(case, seeds, Shard::WHOLE, &options);
     Ok(interrupt::results(sweep, resolved, None, &bar)?)
-}
-
-/// The seeds for a scenario. One that is about one seed gets only that seed.
-fn seeds(scenario: &Scenario, asked: &Range<u64>) -> Range<u64> {
-    let default_seed = scenario.default_seed();
-    if scenario.is_about_one_seed() {
-        default_seed..default_seed.saturating_add(1)
-    } else {
-        asked.clone()
-    }
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use orrery_explain::counterexample::Counterexample;
 use orrery_run::spec::{Case, RunOptions};
 use orrery_run::text::{shell_path, shell_word};
 use orrery_run::verdict::Verdict;
-use orrery_scenarios::{Override, Scenario, Token};
+use orrery_scenarios::{Override, Token};
 use orrery_search::sweep as engine;
 use orrery_search::sweep::{ProgressError, Shard, SweepOptions, SweepResults};
 use orrery_sim::internal::grouped;
@@ -91,7 +91,6 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         if output.screen().is_none() {
             Output::aside(&report::pace(report, before));
         }
-        note_one_seed(&resolved.scenario);
     }
     Ok(exit)
 }
@@ -218,15 +217,6 @@ fn resumed<'a>(
         Output::aside(&format!("{} has {done} of {all} runs", path.display()));
     }
     Ok(sweep)
-}
-
-fn note_one_seed(scenario: &Scenario) {
-    if scenario.is_about_one_seed() {
-        Output::aside(&format!(
-            "note: this scenario is about its seed {}; runs with other seeds may end differently without any bug",
-            scenario.default_seed()
-        ));
-    }
 }
 
 /// The selected shard of the work.
