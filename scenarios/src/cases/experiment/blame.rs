@@ -32,6 +32,15 @@ impl Trial<'_> {
         self.describe(&excess, &needed)
     }
 
+    /// The note for a failure that a search has found, if the options have faults outside the model. A search steers its runs, so no
+    /// repetition without an option can show whether the failure needs it.
+    pub fn blame_for_search(&self) -> Option<String> {
+        if !self.overrides.iter().any(may_be_fault) {
+            return None;
+        }
+        self.describe(&self.excess(self.overrides)?, self.overrides)
+    }
+
     /// How the run with `overrides` exceeds the fault model. `None` if it has a planted bug, which is the likelier cause.
     fn excess(&self, overrides: &[Override]) -> Option<Excess> {
         let (subject, case) = self.case(overrides).filter(|(_, case)| case.bugs.is_empty())?;

@@ -104,6 +104,7 @@ pub(super) fn compare(
             Some(vary) if is_alone => format!("{}={}", vary.key, values[place]),
             Some(_) => format!("{entry} {}", values[place % values.len()]),
         };
+        bar.suspend(|| sweep_command::note_fault_model(cli, &resolved, &results))?;
         let this_exit = sweep_command::exit(&results);
         let idle = idle_cost(&results);
         counted.push((entry.clone(), results.distribution));

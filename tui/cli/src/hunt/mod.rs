@@ -11,6 +11,7 @@ use std::time::Duration;
 use orrery_explain::counterexample::ShrunkFailure;
 use orrery_harness::Subject;
 use orrery_run::spec::{Case, CaseError, Never};
+use orrery_scenarios::internal::Trial;
 use orrery_scenarios::{PlanFile, Worlds, did_you_mean};
 use orrery_search::hunt::{Coverage, Found, Method, Search, Suspect, Violated};
 use orrery_search::saved::Fit;
@@ -22,7 +23,7 @@ use super::counterexample::{self, COMMAND_ROWS};
 use super::file_kind::FileKind;
 use super::output::{Output, bar};
 use super::output_files::OutputFiles;
-use super::resolve::{base_named, is_query, resolve};
+use super::resolve::{Resolved, base_named, is_query, resolve};
 use super::saved::{Destination, SavedFile, save};
 use super::{Cli, CliError, Exit, sweep};
 
@@ -46,6 +47,8 @@ struct SearchSpace {
     is_saved: bool,
     /// The rule of `--find`, which replaces the checks of every world.
     question: Option<Never>,
+    /// The note for a failure, if the options have faults outside the protocol's fault model.
+    blame: Option<String>,
 }
 
 impl SearchSpace {
@@ -111,6 +114,8 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         let listed = listed_suspects(&outcome.coverage, arguments).take(most);
         outcome.examples = listed.map(example).collect::<Result<_, _>>()?;
         outcome.untested = why_nothing_was_tested(&space, &outcome.coverage);
+    } else if let Some(note) = &space.blame {
+        Output::aside(&format!("note: {note}"));
     }
     let (word, exit) = match (outcome.found.first(), &outcome.untested) {
         (Some(_), _) => ("fail", Exit::NotAsExpected),
@@ -185,13 +190,15 @@ fn space(cli: &Cli, arguments: &Hunt) -> Result<SearchSpace, CliError> {
         let set = which.shorthands.and(&which.set);
         let worlds = Worlds::of_name(&base, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
         let subject = cli.registry.get(base.protocol()).expect("its worlds have this protocol");
+        let seed = which.seed.unwrap_or(1);
         SearchSpace {
             subject: subject.clone(),
             worlds,
-            seed: which.seed.unwrap_or(1),
+            seed,
             plain: None,
             is_saved: false,
             question: None,
+            blame: Trial::new(&base, &cli.registry, seed, &set, &which.bugs).blame_for_search(),
         }
     } else {
         if is_query(cli, &which.what) {
@@ -208,20 +215,12 @@ fn space(cli: &Cli, arguments: &Hunt) -> Result<SearchSpace, CliError> {
             Some(_) => None,
         };
         let plain = plain.map(|seeds| (resolved.case.clone(), seeds));
-        let worlds = Worlds::of_scenario(
-            resolved.scenario,
-            &cli.registry,
-            &resolved.overrides,
-            &resolved.bugs,
-        );
-        SearchSpace {
-            subject: resolved.subject,
-            worlds,
-            seed: resolved.case.seed,
-            plain,
-            is_saved,
-            question: None,
-        }
+        let Resolved { scenario, subject, case, overrides, bugs, .. } = resolved;
+        let seed = case.seed;
+        let blame =
+            Trial::new(&scenario, &cli.registry, seed, &overrides, &bugs).blame_for_search();
+        let worlds = Worlds::of_scenario(scenario, &cli.registry, &overrides, &bugs);
+        SearchSpace { subject, worlds, seed, plain, is_saved, question: None, blame }
     };
     for vary in &arguments.vary {
         space.worlds = space.worlds.vary(&vary.key, &super::compare::values(vary)?)?;

@@ -10,7 +10,7 @@ use crate::output::Output;
 use crate::resolve::{Resolved, resolve};
 use crate::{Cli, CliError, Exit};
 
-use super::{exit, interrupt, progress, report};
+use super::{exit, interrupt, note_fault_model, progress, report};
 
 /// The key of the override that selects one part of a comparison.
 const COMPARE: &str = "compare";
@@ -35,6 +35,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let (mut reports, mut worst) = (vec![], Exit::AsExpected);
     for (name, resolved) in select(cli, arguments)? {
         let mut results = run(&resolved, arguments, is_silent)?;
+        note_fault_model(cli, &resolved, &results)?;
         results.report.scenario = name;
         if !is_silent {
             report::verdicts(&results, output)?;

@@ -12,6 +12,7 @@ use orrery_explain::counterexample::Counterexample;
 use orrery_run::spec::{Case, RunOptions};
 use orrery_run::text::{shell_path, shell_word};
 use orrery_run::verdict::Verdict;
+use orrery_scenarios::internal::Trial;
 use orrery_scenarios::{Override, Token};
 use orrery_search::sweep as engine;
 use orrery_search::sweep::{ProgressError, Shard, SweepOptions, SweepResults};
@@ -73,6 +74,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let mut results = interrupt::results(sweep, &resolved, statistic, &bar)?;
     results.report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     require_saved_rule(&resolved, &mut results)?;
+    note_fault_model(cli, &resolved, &results)?;
     let found = if is_silent { None } else { counterexample(&resolved, &results)? };
     // On a screen, the statistics would push the verdict or the failure away.
     if (found.is_some() || results.report.as_expected) && arguments.failures.is_none() {
@@ -170,6 +172,26 @@ fn counterexample(
         return Ok(None);
     }
     Ok(Some(Counterexample::of(&resolved.subject, &case, &report)?))
+}
+
+/// Says so if typed faults outside the protocol's fault model have caused the shortest failure.
+pub(super) fn note_fault_model(
+    cli: &Cli,
+    resolved: &Resolved,
+    results: &SweepResults,
+) -> Result<(), CliError> {
+    let Resolved { scenario, subject, overrides, bugs, fit, .. } = resolved;
+    let Some(shortest) = report::shortest(results) else { return Ok(()) };
+    if overrides.is_empty() || fit.is_some() || subject.runs_programs() {
+        return Ok(());
+    }
+    let case = Case { seed: shortest.seed, ..resolved.case.clone() };
+    let report = subject.run(&case, &RunOptions::default())?;
+    let trial = Trial::new(scenario, &cli.registry, case.seed, overrides, bugs);
+    if let Some(note) = trial.blame(&report) {
+        Output::aside(&format!("note: {note}"));
+    }
+    Ok(())
 }
 
 /// Other seeds can miss a saved failure. So its sweep passes only if its replay does too.
