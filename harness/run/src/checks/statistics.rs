@@ -32,12 +32,12 @@ pub const ENGINE: [Statistic; 14] = [
     time("latency_p90", "90th percentile latency of completed operations"),
     time("latency_p99", "99th percentile latency of completed operations"),
     plain("given_up", "client operations with an unknown outcome"),
-    time("longest_gap", "the longest time without a completed operation, from the first one on"),
+    time("longest_gap", "the longest time in which clients asked and no operation completed"),
     Statistic {
         name: "served",
         scale: 100,
         unit: "%",
-        about: "windows of 100 ms with a completed operation, from the first one on",
+        about: "windows of 100 ms in which clients did not wait in vain throughout",
     },
 ];
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::{Duration, OperationId, Protocol, Sequence, SimTime};
 
-/// The length of a window. A window counts as served if an operation completes in it.
+/// The length of a window. A window counts as served unless it lies within an outage.
 pub(crate) const WINDOW: Duration = Duration::from_millis(100);
 
 /// The service that clients got in a run. All times are simulated, in nanoseconds.
@@ -15,12 +15,12 @@ pub(crate) struct Service {
     latencies: Vec<u64>,
     /// The number of operations with an unknown outcome.
     pub given_up: u64,
-    /// The longest time without a completed operation, from the first completion to the last moment at which clients
-    /// invoke operations. If none completes, it starts at the first invocation.
+    /// The longest [outage](Outages), from the first completion to the last moment at which clients invoke operations. If none
+    /// completes, that time starts at the first invocation.
     pub longest_gap: u64,
     /// The number of complete [windows](WINDOW) in that time.
     pub windows: u64,
-    /// The number of windows in which an operation completed.
+    /// The number of windows that lie within no outage.
     pub served: u64,
 }
 
@@ -31,32 +31,41 @@ impl Service {
         until: SimTime,
     ) -> Option<Self> {
         let mut open: BTreeMap<OperationId, SimTime> = BTreeMap::new();
-        let (mut latencies, mut completed) = (Vec::new(), Vec::new());
+        let mut latencies = Vec::new();
+        let mut first_completion = None;
+        let mut outages = Outages::default();
         let mut given_up = 0;
         let mut first = None;
         for entry in history {
+            let now = entry.time.as_nanos();
             match &entry.what {
                 HistoryKind::Invoke(_) => {
                     first.get_or_insert(entry.time);
                     open.insert(entry.operation, entry.time);
+                    outages.waiting_since.get_or_insert(now);
                 }
                 HistoryKind::Ok(_) => {
                     if let Some(invoked) = open.remove(&entry.operation) {
-                        latencies.push(entry.time.as_nanos() - invoked.as_nanos());
-                        completed.push(entry.time.as_nanos());
+                        latencies.push(now - invoked.as_nanos());
+                        first_completion.get_or_insert(now);
+                        outages.succeed(now);
                     }
                 }
-                HistoryKind::Fail => drop(open.remove(&entry.operation)),
-                HistoryKind::Info => {
+                HistoryKind::Fail | HistoryKind::Info => {
                     open.remove(&entry.operation);
-                    given_up += 1;
+                    given_up += u64::from(matches!(entry.what, HistoryKind::Info));
+                    outages.fail(now);
                 }
             }
+            if open.is_empty() {
+                outages.waiting_since = None;
+            }
         }
+        // The operations that are still open have waited until the end.
+        outages.fail(until.as_nanos());
         latencies.sort_unstable();
-        let first = first?.as_nanos();
-        let start = completed.first().copied().unwrap_or(first);
-        let (longest_gap, windows, served) = availability(&completed, start, until.as_nanos());
+        let start = first_completion.unwrap_or(first?.as_nanos());
+        let (longest_gap, windows, served) = availability(&outages.spans, start, until.as_nanos());
         Some(Self { latencies, given_up, longest_gap, windows, served })
     }
 
@@ -67,23 +76,54 @@ impl Service {
     }
 }
 
-/// The longest gap between two of the sorted times `completed`, between `start` and `end`; the number of complete
-/// windows from `start` on; and how many of them had a completion.
-fn availability(completed: &[u64], start: u64, end: u64) -> (u64, u64, u64) {
+/// Finds the times in which clients wanted a response, and no operation completed.
+///
+/// A time in which nobody asks is no outage, unless operations fail before and after it. For example, a dead service that refuses each
+/// request at once is down during the clients' pauses too.
+#[derive(Default)]
+struct Outages {
+    /// The beginning and the end of each, in order.
+    spans: Vec<(u64, u64)>,
+    /// Since when some operation has been open, and none has completed.
+    waiting_since: Option<u64>,
+    /// Whether the last operation to end has not completed.
+    is_failing: bool,
+}
+
+impl Outages {
+    fn succeed(&mut self, now: u64) {
+        let Some(since) = self.waiting_since.replace(now) else { return };
+        match self.spans.last_mut() {
+            Some((_, end)) if self.is_failing && since <= *end => *end = now,
+            _ => self.spans.push((since, now)),
+        }
+        self.is_failing = false;
+    }
+
+    fn fail(&mut self, now: u64) {
+        let Some(since) = self.waiting_since else { return };
+        match self.spans.last_mut() {
+            Some((_, end)) if self.is_failing => *end = now.max(*end),
+            _ => self.spans.push((since, now)),
+        }
+        self.is_failing = true;
+    }
+}
+
+/// The longest part of an outage between `start` and `end`; the number of complete windows from `start` on; and how many of them lie
+/// within no outage.
+fn availability(outages: &[(u64, u64)], start: u64, end: u64) -> (u64, u64, u64) {
     let window = WINDOW.as_nanos();
     let windows = end.saturating_sub(start) / window;
-    let (mut longest, mut last) = (0, start);
-    let (mut served, mut last_window) = (0, None);
-    for time in completed.iter().copied().filter(|time| *time <= end) {
-        longest = longest.max(time - last);
-        last = time;
-        let place = (time - start) / window;
-        if place < windows && last_window != Some(place) {
-            served += 1;
-            last_window = Some(place);
-        }
+    let mut longest = 0;
+    let mut unserved = 0;
+    for (from, until) in outages {
+        let from = from.saturating_sub(start);
+        let until = end.min(*until).saturating_sub(start);
+        longest = longest.max(until.saturating_sub(from));
+        unserved += (until / window).saturating_sub(from.div_ceil(window));
     }
-    (longest.max(end.saturating_sub(last)), windows, served)
+    (longest, windows, windows - unserved)
 }
 
 #[cfg(test)]
@@ -94,13 +134,13 @@ mod tests {
 
     #[test]
     fn gaps_count_from_the_first_completion_to_the_end() {
-        let completed = [50, 60, 160, 700].map(|time| time * MS);
+        let outages = [(20, 50), (55, 60), (160, 700)].map(|(from, until)| (from * MS, until * MS));
         // Windows begin at 50, 150, 250 .. 850 ms; the last complete one ends at 950 ms.
-        assert_eq!(availability(&completed, 50 * MS, 960 * MS), (540 * MS, 9, 3));
+        assert_eq!(availability(&outages, 50 * MS, 960 * MS), (540 * MS, 9, 5));
         // Nothing after the end counts.
-        assert_eq!(availability(&completed, 50 * MS, 400 * MS), (240 * MS, 3, 2));
-        assert_eq!(availability(&[], 20 * MS, 1_000 * MS), (980 * MS, 9, 0));
-        assert_eq!(availability(&completed, 50 * MS, 50 * MS), (0, 0, 0));
+        assert_eq!(availability(&outages, 50 * MS, 400 * MS), (240 * MS, 3, 2));
+        assert_eq!(availability(&[(20 * MS, 1_000 * MS)], 20 * MS, 1_000 * MS), (980 * MS, 9, 0));
+        assert_eq!(availability(&outages, 50 * MS, 50 * MS), (0, 0, 0));
     }
 
     #[test]
