@@ -257,6 +257,7 @@ impl Registration for Craq {
     const SUMMARY: &'static str =
         "CRAQ: a chain whose servers all answer queries (Terrace & Freedman 2009)";
     const VOCABULARY: Option<Vocabulary> = Chain::VOCABULARY;
+    const HAS_CLIENT_NODES: bool = true;
     const BUGS: &'static [Bug] = &[Q11, Q12];
     const PROBES: &'static [&'static str] =
         &["dirty", "answered-as-new-tail", "asked-again", "out-of-order", "resent"];

@@ -192,8 +192,9 @@ fn a_drawn_number_of_nodes_is_a_range() {
 fn idle_time_adds_nothing_to_the_cost_of_an_operation() {
     let shell = Shell::new("idle-cost");
     for name in ["gossip --nodes 6", "raft --nodes 3", "crdt"] {
-        let command =
-            format!("compare {name} --set clients.until=2s --vary duration=5s,15s --jobs 1");
+        let command = format!(
+            "compare {name} --set clients.until=2s --vary duration=5s,15s --seed 1 --jobs 1"
+        );
         let (_, table) = shell.execute(&command);
         for label in ["per operation: messages", "  bytes"] {
             let costs = cells(&table, label);
@@ -215,7 +216,7 @@ fn a_comparison_of_equal_runs_says_why_they_are_equal() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_note_on_equal_runs_names_its_entry_if_others_differ() {
-    let typed = "compare detector/weather --vary timeout=200ms,1s --jobs 1";
+    let typed = "compare detector/weather --vary timeout=200ms,1s --seed 1 --jobs 1";
     let notes = err(&scratch("equal-entry").typed(typed));
     assert!(notes.starts_with("note: for `"), "{notes}");
 }

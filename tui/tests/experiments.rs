@@ -178,7 +178,7 @@ fn every_command_says_that_three_phase_commit_decides_where_two_phase_commit_blo
             1
         );
     }
-    let table = text("compare 2pc 3pc");
+    let table = text("compare 2pc 3pc --seed 1");
     let words = table.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("Decided? no yes Served? no no"), "{table}");
 }

@@ -190,6 +190,7 @@ impl Registration for Chain {
         operations: Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const HAS_CLIENT_NODES: bool = true;
     const BUGS: &'static [Bug] = bugs::BUGS;
     const MOMENTS: &'static [&'static str] = &[
         "note Failed",

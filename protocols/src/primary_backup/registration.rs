@@ -109,6 +109,7 @@ impl Registration for PrimaryBackup {
         operations: Operation::VARIANTS,
         ..Vocabulary::EMPTY
     });
+    const HAS_CLIENT_NODES: bool = true;
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;

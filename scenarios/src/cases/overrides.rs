@@ -22,7 +22,7 @@ const OPTION: &str = "--set ";
 /// What precedes the kind of a fault in a key. It keeps `--crash` apart from a variable of that name.
 const FAULTS: &str = "faults.";
 /// Keys of a document that `--set` can reach although they are neither knobs nor parameters.
-const TOP_LEVEL: [&str; 10] = [
+const TOP_LEVEL: [&str; 11] = [
     "nodes",
     "seed",
     "stop_at",
@@ -30,6 +30,7 @@ const TOP_LEVEL: [&str; 10] = [
     "title",
     "tie",
     "topology",
+    "links",
     RANDOM_FAULTS,
     VICTIM,
     AT_WORK_KEY,

@@ -63,6 +63,10 @@ pub trait Registration: Send + Sync + 'static {
     /// The kinds of operation that administrators invoke rather than clients, such as a change of servers or of the
     /// leader. Consistency checkers skip them.
     const ADMINISTRATIVE: &'static [&'static str] = &[];
+    /// Whether its [entries](Self::entries) only pass the clients' requests to the servers, and the responses back. The clients of other
+    /// protocols reach a server without a network, so a comparison leaves these two hops out.
+    #[doc(hidden)]
+    const HAS_CLIENT_NODES: bool = false;
     /// The name of each [monitor](Self::monitors) that it has with any parameters, and what that monitor requires.
     /// The manual's tables of the built-in protocols show these sentences.
     #[doc(hidden)]

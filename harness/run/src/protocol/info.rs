@@ -21,6 +21,8 @@ pub struct ProtocolInfo {
     pub(crate) needed_topology: Option<Topology>,
     /// As [`Registration::node_limit`].
     pub node_limit: NodeLimit,
+    /// As [`Registration::HAS_CLIENT_NODES`].
+    pub has_client_nodes: bool,
     /// As [`Registration::INVARIANTS`].
     pub invariants: &'static [(&'static str, &'static str)],
 }
@@ -42,6 +44,7 @@ impl ProtocolInfo {
             part_statistics: R::PART_STATISTICS,
             needed_topology: R::needed_topology(parameters),
             node_limit: R::node_limit(parameters),
+            has_client_nodes: R::HAS_CLIENT_NODES,
             invariants: R::INVARIANTS,
         }
     }
@@ -59,6 +62,7 @@ impl ProtocolInfo {
             part_statistics: definition.part_statistics(),
             needed_topology: definition.info().needed_topology,
             node_limit: definition.info().node_limit,
+            has_client_nodes: definition.info().has_client_nodes,
             invariants: definition.info().invariants,
         }
     }

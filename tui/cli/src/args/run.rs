@@ -79,10 +79,10 @@ pub(crate) struct Compare {
     /// Compare only the entries with these names in the table (repeatable)
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub only: Vec<String>,
-    /// The seed of all random values [default: the scenario's]
+    /// Make only the runs of this seed
     #[arg(long, conflicts_with = "seeds")]
     pub seed: Option<u64>,
-    /// The seeds from A up to, but not including, B. The table then shows means over the runs
+    /// The seeds from A up to, but not including, B. The table shows means over the runs [default: five, from the scenario's]
     #[arg(long, value_name = "A..B")]
     pub seeds: Option<Seeds>,
     /// Set a variable, a parameter of the protocols, or a key of the file such as link.loss (repeatable)

@@ -1,8 +1,10 @@
 //! `orrery compare`: compares protocols with the same seeds, clients, links and faults.
 
+mod hops;
 mod table;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use orrery_run::runner::Cost;
 use orrery_run::verdict::{Answer, Question, Verdict};
@@ -18,11 +20,13 @@ use super::file_kind::FileKind;
 use super::output::Output;
 use super::output_files::OutputFiles;
 use super::plot::Plot;
-use super::resolve::{Resolved, is_token, resolve, scenario_named};
+use super::resolve::{Resolved, is_token, scenario_named};
 use super::{Cli, CliError, Exit, environment, sweep as sweep_command};
 
 /// The number of failures to describe for each entry.
 const SHOWN: usize = 3;
+/// The default number of runs for each entry. One run can put two protocols in either order, and five show whether luck can do that.
+const SEEDS: u64 = 5;
 
 /// An entry of the comparison, with its results.
 #[derive(Serialize)]
@@ -78,8 +82,7 @@ pub(super) fn compare(
     let values = varied(arguments)?;
     let is_alone = contestants.len() == values.len();
     let mut counted = Vec::new();
-    let first = arguments.seed.unwrap_or_else(|| contestants[0].1.case.seed);
-    let seeds = arguments.seeds.as_ref().map_or(first..first + 1, |seeds| seeds.0.clone());
+    let seeds = seeds(arguments, contestants[0].1.case.seed);
     let total = (seeds.end - seeds.start) * contestants.len() as u64;
     let bar = sweep_command::progress(total, arguments.json);
     let mut rows = Vec::new();
@@ -139,6 +142,15 @@ pub(super) fn compare(
         return arguments.plot.show(&plots, exit, output);
     }
     Ok(exit)
+}
+
+/// The seeds that the arguments name, or else several from `first` on.
+fn seeds(arguments: &Compare, first: u64) -> Range<u64> {
+    if let Some(seeds) = &arguments.seeds {
+        return seeds.0.clone();
+    }
+    let count = if arguments.seed.is_some() { 1 } else { SEEDS };
+    first..first.saturating_add(count)
 }
 
 /// For each statistic, its means over the values of the `varied` setting. `entries` has the name of the entry of each row.
@@ -242,7 +254,9 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
     }
     let is_meant = |name: &String| arguments.only.is_empty() || arguments.only.contains(name);
     let meant = all.into_iter().filter(|(name, _)| is_meant(name));
-    meant.map(|(name, which)| Ok((name, resolve(cli, &which)?.announced()))).collect()
+    meant
+        .map(|(name, which)| Ok((name, hops::resolve_with_direct_clients(cli, which)?.announced())))
+        .collect()
 }
 
 fn chosen(key: &str, value: &str) -> Override {
@@ -273,7 +287,8 @@ fn row(
         token: resolved.token(first),
         as_expected: report.as_expected,
         operations_per_s: ratio(stats, "operations", "sim_time"),
-        messages_per_operation: per_operation(stats, "messages", idle.messages),
+        messages_per_operation: per_operation(stats, "messages", idle.messages)
+            .map(|messages| hops::messages_of_servers(resolved, messages)),
         bytes_per_operation: per_operation(stats, "bytes", idle.bytes),
         forced_writes_per_operation: per_operation(stats, "forced_writes", idle.forced_writes),
         known,

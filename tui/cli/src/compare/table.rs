@@ -46,7 +46,10 @@ pub(super) fn tell(
     let runs = seeds.end - seeds.start;
     output.line(match runs {
         1 => format!("seed {}", seeds.start),
-        _ => format!("seeds {}..{}: means of {runs} runs each", seeds.start, seeds.end),
+        _ => format!(
+            "seeds {}..{}: means of {runs} runs each, ± their standard deviation",
+            seeds.start, seeds.end
+        ),
     })?;
     let lines = lines(rows);
     for block in blocks(rows, &lines) {
@@ -201,11 +204,14 @@ fn tally<T: Copy + 'static>(
     lines
 }
 
-/// The mean of a statistic, with the number of runs that have it if others lack it. For example, only a run in which all sites get
+/// The mean of a statistic and its spread, with the number of runs that have it if others lack it. For example, only a run in which all sites get
 /// an update has the time until then.
 fn mean_of(row: &Row, name: &str) -> Option<String> {
     let summary = row.stats.get(name)?;
-    let mean = shown(summary.mean);
+    let mut mean = shown(summary.mean);
+    if summary.min < summary.max {
+        mean = format!("{mean}±{}", significant(summary.sd, 2, 0));
+    }
     if summary.n == row.runs() {
         return Some(mean);
     }
