@@ -119,7 +119,7 @@ impl ProcessNode {
                 ctx.send(names.services(), Message::Service(name, body()));
             }
             (_, Some(Address::Client(client))) => self.reply(client, line, ctx)?,
-            (_, Some(Address::Setup)) => self.reply_to_setup(line)?,
+            (_, Some(Address::Setup)) => self.reply_to_setup(line, ctx)?,
             (_, Some(Address::Orrery)) if is_in_turns => self.control(line, ctx)?,
             (_, Some(Address::Orrery) | None) => {
                 return Err(Breach::new("wrote to an unknown address", names.described()));
@@ -131,7 +131,7 @@ impl ProcessNode {
     /// Carries out a line to `orrery`.
     fn control(&mut self, line: &Line, ctx: &mut Ctx<'_>) -> Result<(), Breach> {
         match line.body.kind {
-            "turn_ok" => self.end_turn(line)?,
+            "turn_ok" => self.end_turn(line, ctx)?,
             "set_timer" => {
                 let SetTimer { name, after } = line.read()?;
                 ctx.set_timer(Timer::Named(name), Duration::from_nanos(after.min(LONGEST)));
@@ -157,8 +157,13 @@ impl ProcessNode {
         Ok(())
     }
 
-    fn end_turn(&mut self, line: &Line) -> Result<(), Breach> {
-        let TurnEnd { role, epoch, state, starting, dead_task, raft_lab, .. } = line.read()?;
+    fn end_turn(&mut self, line: &Line, ctx: &mut Ctx<'_>) -> Result<(), Breach> {
+        let TurnEnd { role, epoch, state, starting, dead_task, raft_lab, drew, .. } =
+            line.read()?;
+        // A node that does not report its draws may have made some.
+        if drew || !self.program().has("drew") {
+            ctx.record_unvaried_draw();
+        }
         self.server = raft_lab.map(Into::into).or(self.server.take());
         self.is_starting = starting;
         self.dead_task = dead_task;
@@ -168,12 +173,12 @@ impl ProcessNode {
         Ok(())
     }
 
-    fn reply_to_setup(&mut self, line: &Line) -> Result<(), Breach> {
+    fn reply_to_setup(&mut self, line: &Line, ctx: &mut Ctx<'_>) -> Result<(), Breach> {
         let wrong = |expected: String| Breach::new("gave a wrong reply while it started", expected);
         match (self.stage, line.read::<InReplyTo>()?.in_reply_to) {
             (Stage::Init, INIT) if line.body.kind == "init_ok" => {
                 self.stage = Stage::Initialized;
-                self.end_turn(line)
+                self.end_turn(line, ctx)
             }
             (Stage::Init, _) => Err(wrong(format!("`init_ok`, with {INIT} as `in_reply_to`"))),
             (Stage::Greeted, GREETING) => {

@@ -163,6 +163,8 @@ pub(crate) struct TurnEnd {
     /// The trace of a task of Python that has failed, while the program has not asked for its result.
     pub dead_task: Option<String>,
     pub raft_lab: Option<crate::lab::Server>,
+    /// Whether the node has used its random numbers in this turn, if it has the feature of this name.
+    pub drew: bool,
 }
 
 /// What a program wrote in one turn, or at one moment in real time.

@@ -3,7 +3,7 @@
 use orrery_run::spec::Case;
 use orrery_run::verdict::Report;
 use orrery_scenarios::PlanFile;
-use orrery_search::explore::{ExploreOptions, Faults, explore_steps};
+use orrery_search::explore::{ExploreOptions, Faults, Resources, explore_steps_with};
 
 use super::bench::{Bench, Recipe};
 use super::explain::{self, Lost, Origin};
@@ -37,13 +37,18 @@ pub(super) fn search(
     };
     let case = bench.case(recipe)?;
     let definition = bench.subject(&case).definition();
-    let (found, doubt) = match explore_steps(definition, &case, &options) {
-        Ok(exploration) => {
-            counts.states = exploration.states;
-            (exploration.counterexample, exploration.doubt)
-        }
-        Err(error) => (None, Some(error.0)),
-    };
+    let (found, doubt) =
+        match explore_steps_with(definition, &case, &options, &Resources::default()) {
+            Ok(explored) => {
+                counts.states = explored.exploration.states;
+                // A correct solution may draw random numbers, which the requirement's seeds vary.
+                if explored.lacks_only_random_values {
+                    return Ok(None);
+                }
+                (explored.exploration.counterexample, explored.exploration.doubt)
+            }
+            Err(error) => (None, Some(error.0)),
+        };
     if let Some(found) = found {
         let mut lost = match &found.run {
             Ok((case, report)) => {

@@ -28,7 +28,14 @@ public abstract class Node {
     protected Object config;
     protected long restarts, epoch;
     protected Duration now = Duration.ZERO; // The node's clock at the start of this turn.
-    protected final Random random = new Random();
+    protected final Random random = new Random() {
+        @Override
+        protected int next(int bits) {
+            hasDrawn = true;
+            return super.next(bits);
+        }
+    };
+    private boolean hasDrawn;
     private final StringBuilder lines = new StringBuilder();
     private final Map<String, Consumer<Message>> calls = new HashMap<>();
     private final Map<String, Long> deadlines = new HashMap<>();
@@ -175,7 +182,7 @@ public abstract class Node {
         onStart(init.body.containsKey("journal") ? init.get("journal") : List.of());
         boolean saves = Stream.of(getClass().getMethods())
                 .noneMatch(m -> m.getDeclaringClass() == Node.class && Set.of("save", "load").contains(m.getName()));
-        var features = saves ? List.of("reuse", "show", "batch", "save") : List.of("reuse", "show", "batch");
+        var features = List.of("reuse", "show", "batch", "drew", "save").subList(0, saves ? 5 : 4);
         end(init.src, body("init_ok", "in_reply_to", init.get("msg_id"), "turns", 1, "features", features));
     }
 
@@ -201,6 +208,8 @@ public abstract class Node {
     private void end(String dest, Map<String, Object> done) {
         if (!role.equals(reportedRole) || epoch != reportedEpoch) done.put("epoch", reportedEpoch = epoch);
         if (!role.equals(reportedRole)) done.put("role", reportedRole = role);
+        if (hasDrawn) done.put("drew", true);
+        hasDrawn = false;
         if (turns) send(dest, done);
         System.err.flush();
         OUT.write(lines.toString().getBytes(UTF_8), 0, lines.length()); // The lines are ASCII.

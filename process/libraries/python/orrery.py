@@ -199,7 +199,7 @@ class _Runtime:
         node_class.__init__(node)
         node.on_start(init.get("journal", []))
         saves = node_class.save is not Node.save and node_class.load is not Node.load
-        self.end(line["src"], {**done, "turns": 1, "features": ["reuse", "show", "batch"] + ["save"] * saves})
+        self.end(line["src"], {**done, "turns": 1, "features": ["reuse", "show", "batch", "drew"] + ["save"] * saves})
 
     def check_message(self, dest: object, body: object) -> None:
         if not isinstance(body, dict):
@@ -220,6 +220,8 @@ class _Runtime:
         if self.turns:
             if (self.node.role, self.node.epoch) != self.reported:
                 done["role"], done["epoch"] = self.reported = (self.node.role, self.node.epoch)
+            if _source.draw is None:
+                done["drew"] = True
             body = _encode(done) if len(done) > 1 else '{"type":"turn_ok"}'
             self.lines.append(f'{{"src":"{self.node.id}","dest":"{dest}","body":{body}}}\n')
         sys.stderr.flush()

@@ -85,8 +85,8 @@ fn an_exploration_finds_a_run_that_fails() {
     }
     folder.run(
         &format!("orrery explore {ELECTION} --node-count 2 --timers 2"),
-        0,
-        &["left to runs", "Election Safety", "one leader: it counts from `quiet`"],
+        3,
+        &["random values", "Election Safety", "one leader: it counts from `quiet`"],
     );
 }
 

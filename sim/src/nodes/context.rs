@@ -187,9 +187,11 @@ pub(crate) struct SharedState {
     /// The different probes that were reached since the world last observed a handler; `None` if it never did.
     pub recent: Option<Vec<&'static str>>,
     pub machines: Machines,
+    /// The first node that has used a random value other than a duration.
+    pub first_to_draw: Option<NodeId>,
 }
 
-crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines);
+crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines first_to_draw);
 
 /// The only way for a node to interact with the world.
 ///
@@ -429,8 +431,24 @@ impl<P: Protocol> Context<'_, P> {
     pub fn below(&mut self, bound: u64) -> u64 {
         answer(self.tape, || match self.choices {
             Some(choices) => choices.below(bound),
-            None => self.words().below(bound),
+            None => {
+                if bound > 1 {
+                    self.record_unvaried_draw();
+                }
+                self.words().below(bound)
+            }
         })
+    }
+
+    /// Records that the handler depends on a random value of which an exploration does not try the others, as a program's are.
+    #[doc(hidden)]
+    pub fn record_unvaried_draw(&mut self) {
+        match self.choices {
+            Some(choices) => choices.has_unvaried_draw.set(true),
+            None => {
+                self.shared.first_to_draw.get_or_insert(self.id);
+            }
+        }
     }
 
     /// A random duration with the distribution `law`. It takes one draw of 64 bits from this node's stream, whatever

@@ -280,6 +280,12 @@ impl<N: Node> World<N> {
         &self.ledger
     }
 
+    /// The first node that has used a random value other than a duration.
+    #[doc(hidden)]
+    pub const fn first_to_draw(&self) -> Option<NodeId> {
+        self.shared.first_to_draw
+    }
+
     /// How often each probe was reached.
     pub const fn probes(&self) -> &Probes {
         &self.shared.probes

@@ -302,7 +302,7 @@ fn unfinished(explored: &Explored, output: &mut Output) -> Result<(), CliError> 
     if explored.exploration.verdict == Verdict::Fail || explored.attempts.is_empty() {
         return Ok(());
     }
-    if !explored.is_complete {
+    if !explored.is_complete && !explored.lacks_only_random_values {
         output.line("  Try fewer nodes, a larger --budget, or a --depth.")?;
         return Ok(());
     }

@@ -23,7 +23,7 @@ fn a_go_lab() {
         match tool {
             "sweep" => twins("sweep --seeds 0..1", 0),
             "hunt" => twins("hunt --events 30 --vary stop_at=14s,15s", 3),
-            "explore" => twins("explore --timers 1 --depth 4", 0),
+            "explore" => twins("explore --timers 1 --depth 4", 3),
             "shrink" => {
                 catches("orrery shrink wrong.toml --max-runs 3 --out saved.toml", 0);
                 catches("orrery run saved.toml", 1);

@@ -67,7 +67,9 @@ impl Row {
             "explore" => {
                 // Otherwise many ordinary runs would follow the search.
                 self.write(&format!("one_seed = true\ncommand = 'COMMAND TWIN'\n{NEVER}"));
-                self.twins("explore --timers 0", 0)?;
+                // The adapter for Maelstrom's nodes does not say whether they draw random numbers.
+                let code = if self.head == PROCESS { 0 } else { 3 };
+                self.twins("explore --timers 0", code)?;
             }
             "invariants" => {
                 self.write("command = 'COMMAND TWIN'\ncheck.never_decreases = 'latest'");

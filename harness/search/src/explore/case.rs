@@ -162,7 +162,7 @@ pub fn explore_with(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    Search::new(definition, case, options, resources).run()
+    Search::new(definition, case, options, resources).run().map(Explored::doubt_unvaried_draws)
 }
 
 /// Like [`explore`], but only for what is checked after each step. Goals and the checks at the end of a run are left out.
@@ -188,7 +188,9 @@ pub fn explore_steps_with(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    Search { checks_ends: false, ..Search::new(definition, case, options, resources) }.run()
+    Search { checks_ends: false, ..Search::new(definition, case, options, resources) }
+        .run()
+        .map(Explored::doubt_unvaried_draws)
 }
 
 /// Explores `case` with rising bounds. Returns the first failure, or else the result for the largest bounds that it completed
@@ -222,7 +224,7 @@ pub fn explore_rising_from(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    rising::explore(definition, case, options, resources)
+    rising::explore(definition, case, options, resources).map(Explored::doubt_unvaried_draws)
 }
 
 /// What `rule` names, and a search of `case` with these options excludes. `None` also if no search can start.

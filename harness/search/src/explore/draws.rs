@@ -43,6 +43,8 @@ pub(super) struct Draws {
     steps_since_check: Cell<u64>,
     /// The lowest node of whose draws some were left out.
     pub incomplete: Cell<Option<NodeId>>,
+    /// A node that has used a random value which the search cannot vary. Only programs do so, and their search has one thread.
+    pub unvaried: Cell<Option<NodeId>>,
 }
 
 impl Draws {
@@ -57,6 +59,7 @@ impl Draws {
             memory: None,
             steps_since_check: Cell::new(0),
             incomplete: Cell::new(None),
+            unvaried: Cell::new(None),
         }
     }
 

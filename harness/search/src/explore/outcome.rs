@@ -77,6 +77,9 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             let mut trouble = self.trouble.borrow_mut();
             trouble.get_or_insert(ExploreError::ReadsClock { node, action: format!("{action:?}") });
         }
+        if choices.has_unvaried_draw() && self.draws.unvaried.get().is_none() {
+            self.draws.unvaried.set(Some(node));
+        }
         let drawn = choices.drawn();
         let done = outside.map(|Outside { sent, notes, answers }| {
             let sent = sent.into_iter().filter(|(to, _)| self.environment.has_link(node, *to));

@@ -49,6 +49,13 @@ pub struct Explored {
     /// The leader, if the search starts after one order of its election.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub elected: Option<NodeId>,
+    /// Whether it would have passed, had it not left random values untried.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub lacks_only_random_values: bool,
+    /// A node of whose random values it has tried only one: that of a program, or one drawn at the first start.
+    #[serde(skip)]
+    pub(super) unvaried: Option<NodeId>,
     /// Whether the nodes have done nothing that a property could judge.
     #[serde(skip)]
     pub(super) is_idle: bool,
@@ -64,6 +71,31 @@ impl Explored {
     pub(super) fn stop_at_limit(&mut self, limit: &str) {
         self.miss(WITHIN_LIMITS, limit);
         self.is_complete = false;
+    }
+
+    /// Withdraws what has held, if other random values could break it. That comes after the last search, because rising bounds go on only
+    /// after a complete one, and can still find a failure.
+    pub(super) fn doubt_unvaried_draws(mut self) -> Self {
+        let Some(node) = self.unvaried else { return self };
+        if !self.is_complete || self.exploration.verdict == Verdict::Fail {
+            return self;
+        }
+        let reason = format!("{node} may use random values that the search cannot vary");
+        for property in self.properties.iter_mut().filter(|it| it.status == PropertyStatus::Held) {
+            property.status = PropertyStatus::NotChecked;
+            property.reason = Some(reason.clone());
+        }
+        let Exploration { rules, goals, verdict, doubt, bound, depth, .. } = &mut self.exploration;
+        for found in rules.iter_mut().chain(goals).filter(|it| it.finding == Finding::Holds) {
+            found.finding = Finding::Unknown;
+        }
+        self.lacks_only_random_values = *verdict == Verdict::Pass;
+        *verdict = Verdict::Unknown;
+        doubt.get_or_insert_with(|| reason.clone());
+        *bound = Some(reason);
+        *depth = None;
+        self.is_complete = false;
+        self
     }
 
     /// Whether it has found a failure, or has brought a program to a limit.
@@ -185,6 +217,8 @@ impl Evidence<'_> {
             is_complete: self.gap().is_none(),
             attempts: Vec::new(),
             elected: None,
+            lacks_only_random_values: false,
+            unvaried: None,
             is_idle: self.is_idle(),
             lack_of_memory: None,
             cost: report.transitions,
@@ -374,7 +408,7 @@ impl Evidence<'_> {
     }
 
     fn left_out(&self) -> Vec<&'static str> {
-        let Runs { case, nodes, calm, .. } = self.runs;
+        let Runs { case, nodes, .. } = self.runs;
         let faults = self.options.faults;
         let requests = case
             .plan
@@ -396,7 +430,6 @@ impl Evidence<'_> {
             (has_workload || self.options.operations < requests.count(), "more operations"),
             (self.ends.is_some_and(|ends| ends.has(End::Cut)), "more timers"),
             (nodes.has_read_clock.get(), "clocks that advance"),
-            (calm.definition().node_kind().is_external(), "other random numbers in programs"),
         ];
         all.into_iter().filter_map(|(is_left_out, what)| is_left_out.then_some(what)).collect()
     }

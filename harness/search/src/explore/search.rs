@@ -80,7 +80,8 @@ impl<'a> Search<'a> {
         let cost = first.cost + second.cost;
         // One order is enough as evidence, but each must be searched to its end.
         let adds_nothing = second.is_complete && second.exploration.verdict == Verdict::Unknown;
-        Ok(Explored { cost, ..if adds_nothing { first } else { second } })
+        let unvaried = first.unvaried.or(second.unvaried);
+        Ok(Explored { cost, unvaried, ..if adds_nothing { first } else { second } })
     }
 
     fn run_from(&self, start: &Start) -> Result<Explored, CaseError> {
@@ -148,6 +149,7 @@ impl<'a> Search<'a> {
                 explored.lack_of_memory = Some(memory.reason());
             }
             explored.elected = start.elected;
+            explored.unvaried = start.first_to_draw.or(nodes.draws.unvaried.get());
             explored.cost = cost + (events - runs.events);
             if let Some(found) = found {
                 explored.fail(found);

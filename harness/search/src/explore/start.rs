@@ -37,6 +37,8 @@ pub(super) struct Start {
     pub operations: Operations,
     /// The leader whose election was skipped.
     pub elected: Option<NodeId>,
+    /// A node that has drawn a random value at its first start, which comes before the search.
+    pub first_to_draw: Option<NodeId>,
 }
 
 impl Start {
@@ -47,6 +49,9 @@ impl Start {
         variation: Variation,
     ) -> Result<Self, CaseError> {
         let (mut calm, planned) = begin(definition, case, options.from)?;
+        // With `from`, the user has chosen all that came before.
+        let first_to_draw =
+            if options.from.is_none() { calm.world().first_to_draw() } else { None };
         let mut elected = None;
         if variation.skips_election
             && let Some(later) = election::after_election(&calm)
@@ -65,7 +70,7 @@ impl Start {
         if variation.is_reversed {
             operations.list.reverse();
         }
-        Ok(Self { calm, planned, operations, elected })
+        Ok(Self { calm, planned, operations, elected, first_to_draw })
     }
 }
 

@@ -29,6 +29,7 @@ type Node struct {
 	Restarts, Epoch, reportedEpoch, lastID int
 	Now                                    time.Time // The node's clock at the start of this turn.
 	Random                                 *rand.Rand
+	source                                 splitMix64
 	turns                                  bool
 	lines                                  []byte
 	calls                                  map[string]func(Message)
@@ -185,7 +186,7 @@ func (n *Node) runInRealTime(h Handlers, input *json.Decoder) {
 }
 func (n *Node) start(h Handlers, m Message) {
 	n.ID, n.NodeIDs, n.Config = As[string](m.Body["node_id"]), As[[]string](m.Body["node_ids"]), m.Body["config"]
-	n.Restarts, n.turns, n.Random = As[int](m.Body["restarts"]), m.Body["turns"] != nil, rand.New(new(splitMix64))
+	n.Restarts, n.turns, n.Random = As[int](m.Body["restarts"]), m.Body["turns"] != nil, rand.New(&n.source)
 	n.user, n.calls, n.deadlines = h, map[string]func(Message){}, map[string]time.Time{}
 	n.names = append(n.names, n.NodeIDs...) // The node may change NodeIDs.
 	for _, id := range n.NodeIDs {
@@ -210,7 +211,7 @@ func (n *Node) turn(h Handlers, m Message) {
 		n.onEvent(h, m, done)
 	} else if m.Src[0] == 'c' && m.Type == "init" {
 		h.OnStart(As[[]any](m.Body["journal"]))
-		features := []string{"reuse", "show", "batch"}
+		features := []string{"reuse", "show", "batch", "drew"}
 		if _, saves := h.(saver); saves {
 			features = append(features, "save")
 		}
@@ -223,6 +224,9 @@ func (n *Node) turn(h Handlers, m Message) {
 		call(m)
 	} else {
 		fmt.Fprintln(os.Stderr, "no call waits for this reply, so it is dropped")
+	}
+	if n.source != splitMix64(m.Draw) {
+		done["drew"] = true
 	}
 	if n.Role != n.reportedRole || n.Epoch != n.reportedEpoch {
 		done["role"], done["epoch"], n.reportedRole, n.reportedEpoch = n.Role, n.Epoch, n.Role, n.Epoch

@@ -94,6 +94,7 @@ pub struct Context<N> {
     names: Vec<String>,
     reported: (String, i64),
     draw: u64,
+    has_drawn: bool,
     last_id: i64,
     calls: BTreeMap<i64, Call<N>>,
     output: String,
@@ -194,6 +195,7 @@ impl<N> Context<N> {
     #[track_caller]
     pub fn random(&mut self, range: Range<u64>) -> u64 {
         assert!(!range.is_empty(), "the range {range:?} is empty");
+        self.has_drawn = true;
         self.draw = self.draw.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut bits = (self.draw ^ (self.draw >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -213,7 +215,7 @@ pub fn run<N: Node>() {
             let mut cx = Context::new(&message);
             cx.begin_turn(&line);
             let node = N::on_start(&mut cx, message["journal"].list());
-            let features = ["reuse", "show", "batch"].into_iter().chain(N::SAVES.then_some("save"));
+            let features = ["reuse", "show", "batch", "drew"].into_iter().chain(N::SAVES.then_some("save"));
             let done = body("init_ok").with("in_reply_to", &message["msg_id"]).with("turns", 1);
             cx.end_turn(&message.src, done.with("features", Json::from_iter(features)));
             running = Some((node, cx));
@@ -253,6 +255,7 @@ impl<N: Node> Context<N> {
             replay_event: 0,
             reported: (String::new(), 0),
             draw: 0,
+            has_drawn: false,
             // Each start has its own range of ids.
             last_id: init["restarts"].int() * 1_000_000_000,
             calls: BTreeMap::new(),
@@ -273,6 +276,9 @@ impl<N: Node> Context<N> {
         if self.role != self.reported.0 || self.epoch != self.reported.1 {
             self.reported = (self.role.clone(), self.epoch);
             done = done.with("role", &self.role).with("epoch", self.epoch);
+        }
+        if std::mem::take(&mut self.has_drawn) {
+            done = done.with("drew", true);
         }
         self.send(dest, done);
         io::stdout().write_all(self.output.as_bytes()).expect("Orrery reads standard output");

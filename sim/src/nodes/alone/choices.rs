@@ -35,6 +35,7 @@ pub struct Choices {
     /// The draws made so far: each value with its bound.
     drawn: RefCell<Vec<(u64, u64)>>,
     has_read_clock: Cell<bool>,
+    pub(crate) has_unvaried_draw: Cell<bool>,
 }
 
 impl Choices {
@@ -60,6 +61,12 @@ impl Choices {
     /// Whether the handler read a clock or drew a duration. Neither means anything without time.
     pub const fn has_read_clock(&self) -> bool {
         self.has_read_clock.get()
+    }
+
+    /// Whether the handler has used a random value that it did not draw from these choices.
+    #[doc(hidden)]
+    pub const fn has_unvaried_draw(&self) -> bool {
+        self.has_unvaried_draw.get()
     }
 
     pub(crate) fn below(&self, bound: u64) -> u64 {
