@@ -652,7 +652,7 @@ fn shrinking_ends_at_an_interrupt_with_a_failing_run() {
 #[test]
 fn a_missed_goal_is_told_from_a_violation_and_in_the_protocols_words() {
     let told = |line: &str| out(&orrery(&line.split(' ').collect::<Vec<_>>()));
-    let stalled = told("run paxos/livelock --set stop_at=1s");
+    let stalled = told("run paxos/livelock --set stop_at=1s --set check.tentative_goals=false");
     assert!(stalled.contains("Safe, but no progress") && !stalled.contains(" { "), "{stalled}");
     assert!(stalled.contains("has waited"), "{stalled}");
     let violated = told("run raft/liar");

@@ -189,9 +189,11 @@ fn a_missed_goal_fails_only_under_the_faults_of_the_scenario() {
         ("link.loss=0.001%", one_drop, Verdict::Fail),
         ("link.loss=0.001%", Faults { crashes: 1, ..one_drop }, Verdict::Fail),
     ] {
-        let goals = case("two-phase-commit/commit", &[]).checks.goals;
         let mut case = case("two-phase-commit/commit", &["nodes=2", loss]);
-        case.checks.goals = goals;
+        let tentative = within(&case, &one_timer(faults), &Resources::default()).exploration;
+        let without_failure = if verdict == Verdict::Fail { Verdict::Unknown } else { verdict };
+        assert_eq!(tentative.verdict, without_failure, "{loss} {faults:?}");
+        case.checks.has_tentative_goals = false;
         let found = within(&case, &one_timer(faults), &Resources::default()).exploration;
         assert_eq!(found.verdict, verdict, "{loss} {faults:?}");
         assert_ne!(found.goals[0].finding, Finding::Holds);

@@ -8,7 +8,7 @@ use orrery_explore::{Order, Progress};
 use orrery_run::protocol::Definition;
 use orrery_run::runner::sample;
 use orrery_run::spec::{Case, CaseError, Never};
-use orrery_run::verdict::{Failure, Report, Verdict};
+use orrery_run::verdict::{Failure, PropertyKind, Report, Verdict};
 
 use super::search::Search;
 use super::{Exclusion, Explored, Faults, Resources, excluded, rising};
@@ -252,15 +252,23 @@ impl Explored {
     ) -> Result<(), CaseError> {
         if !self.ends_search() {
             let mut limit = None;
+            let mut undecided_goal = None;
             let seeds = std::iter::once(case.seed).chain(seeds);
             if let Some((case, report)) =
                 sample::failing_run(definition, case, seeds, &mut |run| {
                     limit = run.reached_limit();
+                    let mut goals =
+                        run.properties().iter().filter(|it| it.kind == PropertyKind::Goal);
+                    if let Some(goal) = goals.find(|it| it.is_undecided) {
+                        undecided_goal.get_or_insert_with(|| goal.not_checked_sentence());
+                    }
                 })?
             {
                 self.fail(Counterexample::of_run(&case, report, vec![]));
             } else if let Some(limit) = limit {
                 self.stop_at_limit(&limit);
+            } else if let Some(reason) = undecided_goal {
+                self.miss("ordinary runs", &reason);
             }
         }
         Ok(())

@@ -171,7 +171,8 @@ impl Evidence<'_> {
         if let Some(ends) = self.ends {
             for (goal, before) in runs.case.checks.goals.iter().zip(runs.calm.goal_reports()) {
                 let doubt = self.doubt_of_goal(goal, before.reached_at_event.is_some(), ends);
-                let result = result(PropertyKind::Goal, &goal.name, doubt);
+                let mut result = result(PropertyKind::Goal, &goal.name, doubt);
+                result.is_undecided = self.misses_tentative_goal(goal, ends);
                 goals.push(found(
                     &result,
                     runs.nodes.goal(goal).map_or(Finding::NotAsked, |_| Finding::Unknown),
@@ -237,7 +238,9 @@ impl Evidence<'_> {
         let mut checklist = Checklist::default();
         for result in properties {
             result.is_required = match result.kind {
-                PropertyKind::Goal => goals::is_safety(&self.runs.case.checks, &result.name),
+                PropertyKind::Goal => {
+                    result.is_undecided || goals::is_safety(&self.runs.case.checks, &result.name)
+                }
                 PropertyKind::Invariant => {
                     needs_all || result.name == PANIC || named.requires(result.kind, &result.name)
                 }
@@ -361,6 +364,15 @@ impl Evidence<'_> {
             format!("no run has repeated {open} of the orders")
         };
         Some(format!("it is judged at the end of a run, and {why}"))
+    }
+
+    /// Whether an order ends without a goal that would have failed the search, were it not tentative.
+    fn misses_tentative_goal(&self, goal: &Goal, ends: &Ends) -> bool {
+        let Runs { case, nodes, .. } = self.runs;
+        let Some(place) = nodes.goal(goal) else { return false };
+        case.checks.has_tentative_goals
+            && ends.misses(End::Quiet, place)
+            && !ends.misses_only_after_added_faults(place)
     }
 
     /// Why a goal is not known to be reached in every order.

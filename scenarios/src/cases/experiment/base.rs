@@ -82,9 +82,9 @@ fn setting(document: &Tree, subject: Option<&Subject>) -> Tree {
     base
 }
 
-/// Lets a run that misses a goal of `document` be unknown in place of failing.
+/// Lets a run that misses a goal of `document` be unknown in place of failing, unless the user has stated otherwise.
 pub(super) fn make_goals_tentative(document: &mut Tree) {
-    if document.at("check.goals").is_some() {
+    if document.at("check.goals").is_some() && document.at("check.tentative_goals").is_none() {
         document.set("check.tentative_goals", document.made(&json!(true)));
     }
 }

@@ -157,8 +157,8 @@ fn an_overlap_ends_with_the_outer_fault() {
     let clocks = case("raft", &clocks);
     let registry = registry();
     let definition = registry.get("raft").unwrap().definition();
-    let options = orrery_run::spec::RunOptions::default();
-    let runner = orrery_run::runner::Runner::at_end(definition, &clocks, &options).unwrap();
+    let options = RunOptions::default();
+    let runner = Runner::at_end(definition, &clocks, &options).unwrap();
     for id in orrery_sim::NodeId::all(clocks.nodes) {
         assert_eq!(runner.world().clock_state(id).ppb(), 100_000_000, "{id}");
     }
