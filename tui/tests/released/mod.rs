@@ -68,7 +68,12 @@ fn sweep_files_are_gone_on_with_and_merged() {
     let unrecorded =
         "  held      One Answer Each\n  requests  Greet: completed 2,528, unanswered 28\n";
     let (swept, _) = swept.split_once("\nSafe?").unwrap();
-    assert_eq!(merged, swept.replace(unrecorded, ""));
+    // Their release has counted idle time as a gap.
+    let without_gaps = |report: &str| {
+        let is_of_gaps = |line: &str| line.contains("longest_gap") || line.contains("served (%)");
+        report.lines().filter(|line| !is_of_gaps(line)).collect::<Vec<_>>().join("\n")
+    };
+    assert_eq!(without_gaps(&merged), without_gaps(&swept.replace(unrecorded, "")));
 
     let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("released.sweep");
     std::fs::copy(folder().join("ping.sweep"), &copy).unwrap();

@@ -65,7 +65,11 @@ fn result(case: Case, invariant: &str) -> (Verdict, Option<bool>, Option<String>
     while runner.step() {}
     let report = runner.conclude();
     let reason = runner.monitors().not_checked(runner.world().into()).pop();
-    (report.verdict, report.invariants.get(invariant).copied(), reason.map(|it| it.1))
+    // A violation has the name of its rule, which can differ from that of the only check.
+    let is_violated = report.invariants.values().any(|has_held| !has_held);
+    let has_held =
+        if is_violated { Some(false) } else { report.invariants.get(invariant).copied() };
+    (report.verdict, has_held, reason.map(|it| it.1))
 }
 
 /// Whether an invariant, named with its protocol, fails in the run of a planted bug that lists it.
