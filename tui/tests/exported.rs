@@ -8,7 +8,7 @@ use orrery::scenarios::{Catalogue, Token, registry};
 /// It failed: n1 committed entry 2 of term 2 as leader of term 4 at 0.456000s (#109); n5 leads term 5 and has entry 2 of term 3 at 0.652000s (#141)
 #[test]
 fn raft_figure_8_seed_8() {
-    let token: Token = "raft/figure-8@8+bug=R1~95623300".parse().expect("a token");
+    let token: Token = "raft/figure-8@8+bug=R1~95623301".parse().expect("a token");
     let (scenario, seed, overrides, bugs) =
         token.resolve(&Catalogue::builtin()).expect("its scenario");
     let registry = registry();
