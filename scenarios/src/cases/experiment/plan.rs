@@ -83,7 +83,13 @@ pub(super) fn add(
             planner.who.problems.push(*problem);
         }
     }
-    document.set("plan", Tree::new(document.place.clone(), Value::List(planner.items)));
+    let mut items = planner.items;
+    if origin.left_out_early_ends() {
+        for place in planner.spans.early_ends().into_iter().rev() {
+            items.remove(place);
+        }
+    }
+    document.set("plan", Tree::new(document.place.clone(), Value::List(items)));
 }
 
 fn text_at(document: &Tree, key: &str, problems: &mut Problems) -> Option<String> {
@@ -213,8 +219,13 @@ impl Planner<'_> {
         self.spans.end(index, self.items.len(), trigger.time(self.spans[index].from));
         let span = &self.spans[index];
         // An end that names its fault leaves other faults of that node in force. One that names the node ends them too.
-        let ends_all = self.origin.kept_early_ends() && span.target.parse::<NodeId>().is_ok();
-        let node = if ends_all { span.target.clone() } else { format!("{}.node", span.item) };
+        // So a reboot also brings back a node that the scenario's own plan has crashed.
+        let is_outage = matches!(span.effect, Effect::Down | Effect::Paused);
+        let ends_all = span.is_reboot
+            || self.origin.kept_early_ends()
+            || (is_outage && self.origin.left_out_early_ends());
+        let names_node = ends_all && span.target.parse::<NodeId>().is_ok();
+        let node = if names_node { span.target.clone() } else { format!("{}.node", span.item) };
         let (action, value) = span.effect.undone(&node);
         self.items.push(fault.tree.made(&trigger.item(action, value)));
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Index;
 
-use orrery_sim::Duration;
+use orrery_sim::{Duration, NodeId};
 use serde_json::{Value as Json, json};
 
 use super::fault::{Begin, Fault, sum};
@@ -152,6 +152,22 @@ impl Spans {
             }
         }
         Self { crashes: (0..all.len()).collect(), all, open_crashes: BTreeSet::new() }
+    }
+
+    /// The places of the restarts and resumptions that lie within another fault of the same node. Old recordings lack these items.
+    pub(super) fn early_ends(&self) -> BTreeSet<usize> {
+        let typed = || self.all.iter().filter(|span| !span.is_of_plan);
+        let early_end = |span: &Span| {
+            let until = span.until?;
+            let is_outer = |other: &Span| {
+                let is_alike = other.effect == span.effect && other.target == span.target;
+                is_alike && other.from < Some(until) && other.covers(until)
+            };
+            let is_outage = matches!(span.effect, Effect::Down | Effect::Paused);
+            let names_node = span.target.parse::<NodeId>().is_ok();
+            if is_outage && names_node && typed().any(is_outer) { span.end_item } else { None }
+        };
+        typed().filter_map(early_end).collect()
     }
 
     /// The places of the crashes that a restart at `time` can end, in order. Only a bare restart ends those of the plan.

@@ -42,6 +42,11 @@ impl Origin {
         self == Self::OldRecording(OldRelease::V0_1_6)
     }
 
+    /// The later releases before 0.2.0 left such an end out of the plan, where today it is an event that changes nothing.
+    pub(crate) fn left_out_early_ends(self) -> bool {
+        self.is_recording_of_0_1() && !self.kept_early_ends()
+    }
+
     /// Release 0.1.6 applied the overrides before it inherited anything from the base.
     pub(crate) fn inherited_only_after_overrides(self) -> bool {
         self == Self::OldRecording(OldRelease::V0_1_6)
