@@ -191,8 +191,7 @@ fn a_missed_goal_fails_only_under_the_faults_of_the_scenario() {
     ] {
         let mut case = case("two-phase-commit/commit", &["nodes=2", loss]);
         let tentative = within(&case, &one_timer(faults), &Resources::default()).exploration;
-        let without_failure = if verdict == Verdict::Fail { Verdict::Unknown } else { verdict };
-        assert_eq!(tentative.verdict, without_failure, "{loss} {faults:?}");
+        assert_eq!(tentative.verdict, Verdict::Unknown, "{loss} {faults:?}");
         case.checks.has_tentative_goals = false;
         let found = within(&case, &one_timer(faults), &Resources::default()).exploration;
         assert_eq!(found.verdict, verdict, "{loss} {faults:?}");
