@@ -11,12 +11,14 @@ mod counterexamples;
 #[path = "../../course/tests/coursework/mod.rs"]
 mod coursework;
 mod docs;
+mod drawn_commands;
 mod editor;
 mod experiments;
 mod export;
 mod exported;
 mod harms;
 mod help;
+mod honest;
 mod manual_0_2_0;
 mod names;
 mod nodes;
