@@ -102,7 +102,10 @@ fn no_progress_needs_a_missing_quorum_or_a_waiting_client() {
         (planned("raft/election", &crashes), "stalled"),
         (opened("store/last-write", &["last_write_wins=false"], &[]), "missed"),
         (opened("dynamo/sloppy-quorum", &["sloppy=false"], &[]), "missed"),
-        (opened("paxos/livelock", &["stop_at=500ms"], &[]), "stalled"),
+        (
+            opened("paxos/livelock", &["stop_at=500ms", "check.tentative_goals=false"], &[]),
+            "stalled",
+        ),
     ] {
         make_all(&mut model);
         let standing = model.standing();
