@@ -264,7 +264,10 @@ impl orrery_sim::Monitor<Server> for Uninterrupted {
         world: orrery_sim::WorldRef<'_, Server>,
     ) -> Result<(), orrery_sim::Violation> {
         let is_later = world.up().all(|(_, server)| 2 < server.term);
-        let down = step.handled_by.filter(|id| is_later && world.node(*id).is_none());
+        // A monitor sees the last state of such a node, whose effects never leave it.
+        let has_crashed =
+            |id: NodeId| world.last_crash(id) == Some(step.time) && world.waits_for_disk(id);
+        let down = step.handled_by.filter(|id| is_later && has_crashed(*id));
         let (rule, source) = (self.name(), "this test");
         down.map_or(Ok(()), |id| {
             Err(orrery_sim::Violation { rule, source, facts: vec![], nodes: vec![id] })

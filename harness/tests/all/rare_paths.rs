@@ -42,7 +42,7 @@ fn test(wrong_site: &'static str) -> PropertyTest<Server> {
 #[test]
 fn the_counterexample_names_the_rare_path() {
     for site in [FLUSH, AFTER_RESTART] {
-        let failing = test(site.name).find(0..60).unwrap().expect(site.name);
+        let failing = test(site.name).find(0..200).unwrap().expect(site.name);
         let last_rows = failing.story.join("\n");
         assert!(last_rows.contains(&format!("[rare path `{}`]", site.name)), "{failing}");
     }

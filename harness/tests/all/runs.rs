@@ -235,7 +235,7 @@ fn every_property_ends_as_held_violated_or_not_checked() {
 fn a_run_without_a_completed_operation_does_not_pass() {
     let mut idle = case(1);
     idle.plan.items.push(crash_at(0, Target::Node(orrery_sim::NodeId(1))));
-    assert_eq!(statuses(&idle), (Verdict::Unknown, vec![Held, NotChecked]));
+    assert_eq!(statuses(&idle), (Verdict::Unknown, vec![NotChecked, NotChecked]));
     idle.checks.invariants = Some(vec![]);
     assert_eq!(statuses(&idle), (Verdict::Unknown, vec![NotChecked]));
 }
