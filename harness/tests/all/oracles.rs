@@ -264,9 +264,8 @@ impl orrery_sim::Monitor<Server> for Uninterrupted {
         world: orrery_sim::WorldRef<'_, Server>,
     ) -> Result<(), orrery_sim::Violation> {
         let is_later = world.up().all(|(_, server)| 2 < server.term);
-        // A monitor sees the last state of such a node, whose effects never leave it.
-        let has_crashed =
-            |id: NodeId| world.last_crash(id) == Some(step.time) && world.waits_for_disk(id);
+        // A monitor sees the last state of such a node. Only then does a node wait for a disk that has no sync to make.
+        let has_crashed = |id: NodeId| world.waits_for_disk(id) && !world.is_syncing(id);
         let down = step.handled_by.filter(|id| is_later && has_crashed(*id));
         let (rule, source) = (self.name(), "this test");
         down.map_or(Ok(()), |id| {
