@@ -324,10 +324,7 @@ impl Runner {
         let mut history = world.history().iter();
         let has_answered =
             history.any(|it| matches!(it.what, HistoryKind::Ok(_) | HistoryKind::Fail));
-        // A node that has read its disk again has shown what it keeps.
-        let effective = |family| world.ledger().tally(family).effective;
-        let has_shown_work = has_answered || effective(Family::Restart) > 0;
-        if awaits_person || self.is_driven || has_shown_work || !checks.goals.is_empty() {
+        if awaits_person || self.is_driven || has_answered || !checks.goals.is_empty() {
             return false;
         }
         let counters = world.counters();
@@ -335,12 +332,16 @@ impl Runner {
         // A round can do without messages: the holder of a token enters its critical section at once.
         let needs_messages =
             |base: &Base| base.units.iter().all(|kind| kind.purpose != Purpose::Round);
-        if messages.sent == 0 && self.definition.base().is_some_and(needs_messages) {
-            return true;
+        let is_silent = messages.sent == 0 && self.definition.base().is_some_and(needs_messages);
+        let effective = |family| world.ledger().tally(family).effective;
+        let has_restarted = effective(Family::Restart) > 0;
+        if is_silent {
+            // A node that has read its disk again has shown what it keeps, but only if it was asked to keep something.
+            return !has_restarted || world.history().is_empty();
         }
         // Other nodes may work alone, on their timers. Some even do all their work when they start, as the only node of an election
         // does. So they count as idle only if something has kept them from their work.
-        let has_worked = messages.delivered > 0 || counters.timers > 0;
+        let has_worked = messages.delivered > 0 || counters.timers > 0 || has_restarted;
         let is_stopped = effective(Family::Crash) > 0
             || NodeId::all(world.node_count()).any(|id| world.is_paused(id));
         !has_worked && (is_stopped || has_workload || messages.sent > 0)
