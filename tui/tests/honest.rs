@@ -182,3 +182,9 @@ run(Coin)
         assert_code(&folder.typed("explore coin.toml"), code, &node);
     }
 }
+
+#[test]
+fn the_debugger_calls_no_missing_verdict_a_violation() {
+    let screen = out(&typed("export screen raft/leader-crash --crash all@1s --to end"));
+    assert!(screen.contains("The run has no verdict") && !screen.contains("violated"), "{screen}");
+}

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use orrery_explain::events::{MarkKind, NodeView, Row, RowKind};
 use orrery_explain::figure::Figure;
 use orrery_run::notation::EffectKind;
+use orrery_run::verdict::Verdict;
 use orrery_sim::step::Arrival;
 use orrery_sim::text::and_more;
 use orrery_sim::{ClientId, NodeId, Value};
@@ -65,6 +66,8 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     );
     if let Some(stall) = row.violation.as_ref().and_then(|_| words::stall(model)) {
         lines.push(stall);
+    } else if row.violation.is_some() && model.session().report().verdict == Verdict::Unknown {
+        lines.push(theme.line(Tone::Bad, "? The run has no verdict (pane 5 shows why)"));
     } else if let Some(rule) = &row.violation {
         let text = format!("! {} (pane 5 shows the facts)", rule.statement());
         lines.push(theme.line(Tone::Violation, text));
