@@ -228,7 +228,7 @@ impl Host for Processes {
 
     fn confine(&self, case: &mut Case, paths: &[PathBuf]) -> bool {
         let nodes = NodeId::all(case.nodes).filter_map(|node| self.parameters.command(node).ok());
-        let mut readable = BTreeSet::from_iter(paths.iter().cloned());
+        let mut readable: BTreeSet<PathBuf> = paths.iter().cloned().collect();
         for command in nodes.chain(self.parameters.checker().ok().flatten()) {
             readable.extend(sources::installation(&command.launch.command));
         }

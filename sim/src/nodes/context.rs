@@ -429,14 +429,14 @@ impl<P: Protocol> Context<'_, P> {
 
     /// A uniformly distributed random number below `bound`. Panics if `bound` is 0.
     pub fn below(&mut self, bound: u64) -> u64 {
-        answer(self.tape, || match self.choices {
-            Some(choices) => choices.below(bound),
-            None => {
-                if bound > 1 {
-                    self.record_unvaried_draw();
-                }
-                self.words().below(bound)
+        answer(self.tape, || {
+            if let Some(choices) = self.choices {
+                return choices.below(bound);
             }
+            if bound > 1 {
+                self.record_unvaried_draw();
+            }
+            self.words().below(bound)
         })
     }
 

@@ -75,10 +75,7 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         }));
     };
     let kept = Rc::new(Kept::new(cli, environment::state_folder()));
-    let mut files = files(cli);
-    if !arguments.fresh {
-        files.keeper = Some(Rc::<Kept>::clone(&kept));
-    }
+    let files = if arguments.fresh { files(cli) } else { files_kept_by(cli, &kept) };
     let mut open_entry = |name: &str| open(name).map_err(|error| error.to_string());
     let shown = match &arguments.what {
         None => debugger::pick(picker(cli)?, &options, (&mut open_entry, files), &prepare),
@@ -187,6 +184,11 @@ fn beside(cli: &Cli, what: &str) -> Result<Box<dyn Session>, CliError> {
     let which = Which { what: what.to_string(), ..Which::default() };
     let resolved = resolve(cli, &which)?.repeatable()?;
     Ok(resolved.subject.begin(&resolved.case)?)
+}
+
+/// The same as [`files`], and `kept` saves the session.
+fn files_kept_by(cli: &Cli, kept: &Rc<Kept>) -> debugger::Files {
+    debugger::Files { keeper: Some(Rc::<Kept>::clone(kept)), ..files(cli) }
 }
 
 /// The functions that find lessons, and write files to the current folder.

@@ -124,7 +124,7 @@ pub(super) fn draw_case(
         has_kernel: definition.node_kind().has_kernel(),
         keeps_to_swarm: !definition.is_property_test(),
         few_runs: definition.node_kind().few_runs(),
-        lacks_leader: lacks_leader(&*definition, adaptation),
+        has_leader: has_leader(&*definition, adaptation),
         entries: if adaptation.is_some() || !administration.requests.is_empty() {
             case.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
         } else {
@@ -150,14 +150,14 @@ pub(super) fn draw_case(
     Ok((definition, case))
 }
 
-/// Whether no node ever has the role `leader`. Nodes that declare no roles show theirs in the pilot run, if there is one.
-fn lacks_leader(definition: &dyn Definition, adaptation: Option<&Adaptation>) -> bool {
+/// Whether some node ever has the role `leader`. Nodes that declare no roles show theirs in the pilot run, if there is one.
+fn has_leader(definition: &dyn Definition, adaptation: Option<&Adaptation>) -> Option<bool> {
     if let Some(few_runs) = definition.node_kind().few_runs() {
-        return !few_runs.has_leader;
+        return Some(few_runs.has_leader);
     }
     match definition.vocabulary() {
-        Some(vocabulary) => !vocabulary.roles.contains(&LEADER),
-        None => adaptation.is_some_and(|adaptation| !adaptation.pilot.has_leader),
+        Some(vocabulary) => Some(vocabulary.roles.contains(&LEADER)),
+        None => adaptation.map(|adaptation| adaptation.pilot.has_leader),
     }
 }
 

@@ -81,12 +81,11 @@ impl<'a> Search<'a> {
         // One order is enough as evidence, but each must be searched to its end.
         let adds_nothing = second.is_complete && second.exploration.verdict == Verdict::Unknown;
         let unvaried = first.unvaried.or(second.unvaried);
-        Ok(Explored { cost, unvaried, ..if adds_nothing { first } else { second } })
+        Ok(Explored { unvaried, cost, ..if adds_nothing { first } else { second } })
     }
 
     fn run_from(&self, start: &Start) -> Result<Explored, CaseError> {
         let Self { definition, case, ref options, checks_ends, .. } = *self;
-        let Start { calm, planned, .. } = start;
         let memory = Arc::new(MemoryLimit::new(self.resources.memory, self.follows_incomplete));
         let mut nodes = start::nodes(case, start, options, checks_ends)?;
         nodes.draws.memory = Some(Arc::clone(&memory));
@@ -112,8 +111,8 @@ impl<'a> Search<'a> {
             let mut runs = Runs {
                 case,
                 nodes,
-                calm,
-                planned,
+                calm: &start.calm,
+                planned: &start.planned,
                 events,
                 listed: None,
                 doubts: BTreeMap::new(),

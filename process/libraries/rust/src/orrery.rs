@@ -215,7 +215,8 @@ pub fn run<N: Node>() {
             let mut cx = Context::new(&message);
             cx.begin_turn(&line);
             let node = N::on_start(&mut cx, message["journal"].list());
-            let features = ["reuse", "show", "batch", "drew"].into_iter().chain(N::SAVES.then_some("save"));
+            let features =
+                ["reuse", "show", "batch", "drew"].into_iter().chain(N::SAVES.then_some("save"));
             let done = body("init_ok").with("in_reply_to", &message["msg_id"]).with("turns", 1);
             cx.end_turn(&message.src, done.with("features", Json::from_iter(features)));
             running = Some((node, cx));

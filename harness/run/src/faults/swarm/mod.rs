@@ -108,7 +108,6 @@ pub(crate) fn draw_with(
     let randomness = Randomness::new(case.seed);
     let mut has_last_outage = false;
     if let Some(swarm) = &case.swarm {
-        let switches = stream(&randomness, purpose::SWITCHES).bits();
         let chosen = drawn.take_moments();
         let model = &limits.model;
         let first = drawn.plan.items.len();
@@ -118,10 +117,10 @@ pub(crate) fn draw_with(
             model,
             groups,
             randomness: &randomness,
-            switches,
+            switches: stream(&randomness, purpose::SWITCHES).bits(),
             away: vec![],
             few_runs: names.few_runs,
-            lacks_leader: names.lacks_leader,
+            lacks_leader: names.has_leader == Some(false),
             power_failure: None,
         };
         // Neither hides a fault that meets a request, so the mix does not switch them off.

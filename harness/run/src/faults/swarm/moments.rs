@@ -37,8 +37,8 @@ pub(crate) struct Names {
     /// Whether those faults stay within the counts and the time of the swarm.
     pub keeps_to_swarm: bool,
     pub few_runs: Option<super::FewRuns>,
-    /// Whether it is known that no node ever has the role `leader`.
-    pub lacks_leader: bool,
+    /// Whether some node ever has the role `leader`, if that is known.
+    pub has_leader: Option<bool>,
     /// The nodes that clients ask, if any fault needs them.
     pub entries: Vec<orrery_sim::NodeId>,
 }
