@@ -57,7 +57,7 @@ impl Command {
         require(code_of_json == code, "text and JSON have different exit codes", &shown_json)?;
         let run: Json = serde_json::from_str(&json).unwrap();
         let verdict = run["verdict"].as_str().unwrap();
-        let verdict_of_code = ["pass", "fail", "error", "unknown"][code as usize];
+        let verdict_of_code = ["pass", "fail", "error", "unknown"][usize::try_from(code).unwrap()];
         require(verdict == verdict_of_code, "the exit code has another verdict", &shown)?;
         require(run["events"].as_u64() < Some(EVENT_BUDGET), "it floods", &shown)?;
 
@@ -112,7 +112,7 @@ fn option(draw: &mut Draw<'_>) -> String {
 #[test]
 #[ignore = "needs an optimised build"]
 fn every_drawn_command_has_one_verdict_and_raises_no_false_alarm() {
-    let usual = if std::env::var_os("ORRERY_ALL").is_some() { 5_000 } else { 30 };
+    let usual = crate::sample(30, 5_000);
     let count = std::env::var("ORRERY_CASES").map_or(usual, |count| count.parse().unwrap());
     let catalogue = Catalogue::builtin();
     let names = catalogue.base_names();

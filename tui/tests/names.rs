@@ -134,7 +134,7 @@ fn assert_means_its_base(folder: &Folder, name: &str, base: &str) {
 fn every_name_means_its_base_in_every_command() {
     let folder = &scratch("all-names");
     let catalogue = orrery_scenarios::Catalogue::builtin();
-    for name in catalogue.base_names().into_iter().filter(|name| crate::is_in_sample(name, 30)) {
+    for name in catalogue.base_names().into_iter().filter(|name| crate::is_in_sample(name, 90)) {
         assert_means_its_base(folder, name, name);
     }
     assert_means_its_base(folder, "mutex", "maekawa");

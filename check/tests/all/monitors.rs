@@ -79,7 +79,7 @@ fn history<M: Model>(
 /// Judges long valid histories. The checker must look at each operation only once.
 fn without_search<M: Model>(model: &M, ask: &Ask<'_, M>) {
     for (operations, clients) in [(40, 3), (100, 5), (300, 10), (1_000, 30)] {
-        for seed in 0..20 {
+        for seed in 0..crate::sample(3, 20) {
             let size = Size { seed, operations, clients, lies: 0 };
             let history = history(model, size, ask, &|_, output| output);
             let report = linearizability::check(&history, model, Budget::default());
@@ -111,8 +111,9 @@ fn as_search_finds<M: Model + Clone>(
     lie: &dyn Fn(&mut Random, M::Output) -> M::Output,
     least: u64,
 ) {
+    let cases = crate::cases(3_000_u64);
     let mut violated = 0;
-    for seed in 0..3_000 {
+    for seed in 0..cases {
         let (operations, clients) = (least + seed % 11, 2 + seed % 3);
         let history = history(model, Size { seed, operations, clients, lies: 8 }, ask, lie);
         let report = linearizability::check(&history, model, Budget::default());
@@ -121,7 +122,7 @@ fn as_search_finds<M: Model + Clone>(
         assert_eq!(report.steps, operations, "it was searched: {report}\n{history:?}");
         violated += u64::from(report.is_violated());
     }
-    assert!((300..2_900).contains(&violated), "{violated} were violated");
+    assert!((cases / 10..cases * 29 / 30).contains(&violated), "{violated} were violated");
 }
 
 mod containers {

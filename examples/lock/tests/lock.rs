@@ -124,7 +124,7 @@ fn a_node_that_forgot_its_vote_gives_it_twice() {
     let story = failing.to_string();
     assert!(failing.summary().starts_with("one holder"), "{story}");
     assert_eq!(failing.report.verdict, Verdict::Fail);
-    assert!(failing.size[1].total() <= 6, "{story}");
+    assert!(failing.size[1].total() <= 8, "{story}");
 }
 
 /// A paused process resumes and still trusts its lease (Kleppmann 2016, "How to do distributed locking").

@@ -93,7 +93,7 @@ fn blames_the_flaw(test: impl Fn(Flaw) -> PropertyTest<Peer>, is_planted: bool) 
     let flawed =
         || if is_planted { test(Flaw::None).bug(&SILENT) } else { test(Flaw::FallsSilent) };
     let (correct, _) = test(Flaw::None).built();
-    for failing in failures(flawed, crate::sample(15, 60)) {
+    for failing in failures(flawed, crate::sample(30, 60)) {
         let case = Case { bugs: vec![], ..failing.case.clone() };
         let report = correct.run(&case, &RunOptions::default()).unwrap();
         assert_eq!(report.verdict, Verdict::Pass, "seed {}: {failing}", failing.seed);

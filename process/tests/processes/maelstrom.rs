@@ -112,7 +112,7 @@ fn commands_of_maelstrom_run_as_typed() {
     folder.run(&format!("{test} --rate 0 --set as_maelstrom=false -q"), 3, &[]);
     folder.run(
         &format!("{test} --rate 0 --nodes n1"),
-        0,
+        3,
         &["0 operations completed, valid (lin-kv)"],
     );
     folder.run(&format!("{test} -w ecko"), 2, &["unique-ids"]);

@@ -225,7 +225,8 @@ fn rising_bounds_stay_within_the_fault_model() {
 #[test]
 #[ignore = "needs an optimised build"]
 fn rising_bounds_give_the_largest_complete_search_or_the_first_failure() {
-    let case = case("two-phase-commit/commit", &["nodes=2"]);
+    // An early timeout lets the sites abort, which misses the scenario's goal.
+    let case = case("two-phase-commit/commit", &["nodes=2", "check.goals=[]"]);
     let largest = rising(&case, 12_000);
     let bounds = largest.bounds;
     assert_eq!((largest.exploration.verdict, bounds.faults.crashes), (Verdict::Pass, 1));

@@ -9,7 +9,7 @@ use crate::support::{case, run};
 #[test]
 #[ignore = "needs an optimised build"]
 fn each_shape_of_partition_stops_messages_among_many_nodes() {
-    for shape in ["1ms..190ms", "ring@1ms", "minority@1ms", "n1@1ms"] {
+    for shape in ["1ms..190ms", "ring@1ms", "minority@1ms", "n2@1ms"] {
         let partition = format!("faults.partition={shape}");
         let case = case("ping", &["nodes=20000", "duration=200ms", &partition]);
         let subject = registry().get(&case.protocol).unwrap().clone();

@@ -1,7 +1,7 @@
 //! The row of a Go lab. It has the interface of Raft, and so another node.
 #![cfg(unix)]
 
-use super::table::check_row;
+use super::programs::check_long_row;
 use crate::processes::support::Folder;
 
 /// Writes `right.toml` and `wrong.toml`. The second runs a copy of the solution in which every server with an entry leads.
@@ -19,7 +19,7 @@ fn a_go_lab() {
         catches(&format!("orrery {tool} wrong.toml"), 1);
         folder.run(&format!("orrery {tool} right.toml"), code, &[]);
     };
-    check_row("Go lab", |tool| {
+    check_long_row("Go lab", &["sweep", "explore", "groups"], |tool| {
         match tool {
             "sweep" => twins("sweep --seeds 0..1", 0),
             "hunt" => twins("hunt --events 30 --vary stop_at=14s,15s", 3),

@@ -1,7 +1,7 @@
 //! The rows of programs, on the command line.
 #![cfg(unix)]
 
-use super::table::{Cell, check_row};
+use super::table::{Cell, check_cells, check_row};
 use crate::processes::support::Folder;
 
 const WORLD: &str = "stop_at = '1s'\nlink.latency = { uniform = '1ms..50ms' }";
@@ -113,6 +113,11 @@ impl Row {
     }
 }
 
+/// Like [`check_row`], for a node whose runs are slow. It tries only the tools of `sample`, unless the tests have their full sizes.
+pub(super) fn check_long_row(node: &str, sample: &[&str], try_tool: impl Fn(&str) -> Cell) {
+    check_cells(node, &|tool| crate::tests_all() || sample.contains(&tool), try_tool);
+}
+
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_process() {
@@ -125,7 +130,9 @@ fn a_process() {
 fn a_node_for_maelstrom() {
     let row =
         Row::new("turns", "protocol = 'process'\nparameters.turns = true", "python3 plain.py");
-    check_row("Maelstrom, with `--turns`", |tool| row.try_tool(tool));
+    check_long_row("Maelstrom, with `--turns`", &["sweep", "debugger", "explore"], |tool| {
+        row.try_tool(tool)
+    });
 }
 
 #[test]

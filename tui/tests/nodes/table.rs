@@ -24,15 +24,27 @@ const TABLE: &str = "
 pub(super) type Cell = Result<(), String>;
 
 /// Tries each tool that the table names in the row of `node`.
-#[expect(clippy::print_stdout, reason = "the output of a failed test names its cell")]
 pub(super) fn check_row(node: &str, try_tool: impl Fn(&str) -> Cell) {
+    check_cells(node, &|_| true, try_tool);
+}
+
+/// Tries those tools of the row for which `is_tried` holds.
+#[expect(clippy::print_stdout, reason = "the output of a failed test names its cell")]
+pub(super) fn check_cells(
+    node: &str,
+    is_tried: &dyn Fn(&str) -> bool,
+    try_tool: impl Fn(&str) -> Cell,
+) {
     let row = |first: &str| {
         let start = format!("| {first} |");
         let line = TABLE.lines().find_map(|line| line.strip_prefix(&start)).expect(&start);
         line.split_terminator('|').map(str::trim)
     };
     assert_eq!(row("node").count(), row(node).count());
-    for (tool, claim) in row("node").zip(row(node)).filter(|(_, claim)| *claim != "-") {
+    for (tool, claim) in row("node").zip(row(node)) {
+        if claim == "-" || !is_tried(tool) {
+            continue;
+        }
         println!("{node}: {tool}");
         match try_tool(tool) {
             Ok(()) => assert_eq!(claim, "yes", "{node}: {tool}"),

@@ -119,7 +119,8 @@ fn a_missed_goal_is_a_stall_and_claims_only_what_was_checked() {
     for (bugs, headline) in
         [(&[][..], "Safe, but no progress"), (&["R18"], "No violation, but no progress")]
     {
-        let script = opened("raft/leader-crash", &["servers=2", "stop_at=3600ms"], bugs);
+        let settings = ["servers=2", "stop_at=3600ms", "check.tentative_goals=false"];
+        let script = opened("raft/leader-crash", &settings, bugs);
         // Without its scenario, the run keeps its goals after an intervention.
         let session = script.session().reopen(script.session().case().unwrap()).unwrap();
         let model = &mut Model::new(session, Settings::default());

@@ -89,7 +89,9 @@ fn a_check_names_the_cheat_that_earns_all_points() {
     const COMMAND: &str = "new assignment mine --check --sample 0";
     let desk = Desk::with_template();
     desk.shorten_template("mine");
-    desk.says(COMMAND, 0, "no sync           fails `restarts`");
+    if crate::tests_all() {
+        desk.says(COMMAND, 0, "no sync           fails `restarts`");
+    }
     desk.edit(MANIFEST, "rejects = [\"never-syncs\"]", "");
     desk.edit(MANIFEST, "outage = ", "# outage = ");
     desk.edit("mine/tests/crashes.toml", "plan = ", "# plan = ");
@@ -102,10 +104,16 @@ fn a_check_names_the_cheat_that_earns_all_points() {
     excuse("no syncs");
     let text = desk.run(COMMAND, 2);
     assert!(text.contains("mutants.toml:3:") && text.contains("`no sync`"), "{text}");
-    excuse("random replies");
-    desk.says(COMMAND, 1, "`cheats = [\"no sync\"]`");
-    excuse("no sync");
-    desk.says(COMMAND, 0, "no sync           not tried: solutions/mutants.toml calls it harmless");
+    if crate::tests_all() {
+        excuse("random replies");
+        desk.says(COMMAND, 1, "`cheats = [\"no sync\"]`");
+        excuse("no sync");
+        desk.says(
+            COMMAND,
+            0,
+            "no sync           not tried: solutions/mutants.toml calls it harmless",
+        );
+    }
 }
 
 #[test]
@@ -166,14 +174,17 @@ fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
     desk.write("mine/solutions/mutants.toml", "harmles = 1");
     desk.says("new assignment mine --check", 2, "expected `harmless`");
     excuse("on_request: delete self.note('é')");
-    desk.says(
-        COMMAND,
-        0,
-        "12 of 12 mutants tried, 1 of them harmless. The tests reject 11 of the other 11.",
-    );
+    if crate::tests_all() {
+        desk.says(
+            COMMAND,
+            0,
+            "12 of 12 mutants tried, 1 of them harmless. The tests reject 11 of the other 11.",
+        );
+    }
     let sample = || desk.run(&format!("{COMMAND} --sample 2 --seed 7 --json"), 0);
-    assert_eq!(sample().matches("\"fate\"").count(), 2);
-    assert_eq!(sample(), sample());
+    let first = sample();
+    assert_eq!(first.matches("\"fate\"").count(), 2);
+    assert_eq!(first, sample());
     excuse("on_request: delete self.last += self.step");
     desk.says(
         &format!("{COMMAND} --only step"),

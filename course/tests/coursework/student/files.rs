@@ -97,10 +97,11 @@ fn a_second_refresh_keeps_the_first_copy() {
 fn a_check_names_a_timeout_that_the_swarm_cannot_outlast() {
     let desk = Desk::with_template();
     desk.shorten_template("mine");
-    let check = "new assignment mine --check --sample 0";
+    let check = "new assignment mine --check --sample 0 --only increasing";
     // A swarm pauses only a minority of the nodes, and only for some seeds.
     desk.edit("mine/assignment.toml", crate::sample("seeds = 1", "seeds = 3"), "seeds = 20");
     desk.edit("mine/assignment.toml", ", \"tests/cluster.toml\"]", "]");
+    desk.edit("mine/assignment.toml", ", \"counts-alone\"]", "]");
     let swarm = "nodes = 3\nswarm = { until = '1s', pauses = 4 }";
     desk.edit("mine/tests/calm.toml", "nodes = 1", swarm);
     assert!(!desk.run(check, 0).contains("a timeout"));

@@ -191,7 +191,7 @@ serve()";
 #[test]
 #[ignore = "needs an optimised build"]
 fn a_hunt_does_not_shrink_a_node_that_hangs() {
-    let keys = format!("{HUNT}\nset = ['turn_limit=2s']");
+    let keys = format!("{HUNT}\nset = ['turn_limit=1s']");
     let desk = tickets(
         &keys,
         "self.last = ",

@@ -9,6 +9,10 @@ fn follow(page: &str) {
         match block.split_once('\n').unwrap() {
             ("sh", lines) => {
                 for line in lines.lines() {
+                    // The tests of `authoring` try mutants too.
+                    let sampled = line.replace("tickets --mutants", "tickets --mutants --sample 1");
+                    let sampled = sampled.replace("tickets --check", "tickets --check --sample 0");
+                    let line = crate::sample(sampled.as_str(), line);
                     let code = line.ends_with("# fails").into();
                     match line.trim_end_matches("# fails").split_once(' ') {
                         Some(("cd", folder)) => desk.0.current.push(folder),

@@ -189,7 +189,8 @@ pub(super) const ROWS: &[Row] = &[
         method: "disks",
         test: || never("message").faults(faults::none()),
         set: |test| test.disks(Just(Disk { sync: Law::Constant(secs(3_600)), ..Disk::default() })),
-        uses: [Effect, Effect, Named("`.disks`")],
+        // The first message waits for a sync, so it never leaves.
+        uses: [Error("no message arrived"), Error("no message arrived"), Named("`.disks`")],
     },
     Row {
         method: "clocks",

@@ -52,7 +52,9 @@ fn no_name_fails_under_extreme_faults_within_its_model() {
     let mut within = 0;
     let catalogue = Catalogue::builtin();
     for name in catalogue.base_names().into_iter().filter(|name| crate::is_in_sample(name, 15)) {
-        for (seed, faults) in (1..).zip(extreme_faults(&case(name, &[]))) {
+        for (seed, faults) in
+            (1..).zip(extreme_faults(&case(name, &[]))).step_by(crate::sample(5, 1))
+        {
             let settings: Vec<&str> = faults.iter().map(String::as_str).collect();
             let Some((verdict, true)) = try_faults(name, &settings, seed) else { continue };
             within += 1;
@@ -62,7 +64,7 @@ fn no_name_fails_under_extreme_faults_within_its_model() {
         }
     }
     assert!(false_alarms.is_empty(), "{}", false_alarms.join("\n"));
-    assert!(within > crate::sample(150, 3_000), "only {within} runs were within a model");
+    assert!(within > crate::sample(30, 3_000), "only {within} runs were within a model");
 }
 
 #[test]

@@ -137,7 +137,7 @@ fn participants_in_doubt_decide_in_time_after_the_faults() {
             &[&format!("compare={variant}"), "stop_at=5s"],
         );
         let (mut in_doubt, mut commits, mut aborts) = (0, 0, 0);
-        for seed in 0..20 {
+        for seed in 0..40 {
             let mut runner = registry::start(&Case { seed, ..chaos.clone() }, false);
             while runner.world().now() < at(700) && runner.step() {}
             let banks = runner.world().up().flat_map(|(_, node)| &node.get::<Site>().participant);
