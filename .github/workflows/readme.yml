@@ -37,6 +37,6 @@ jobs:
           cache: false
       - if: runner.os == 'macOS'
         name: Start Go, Java and Node.js in the sandbox
-        run: cargo thorough --test sandbox
+        run: cargo install --locked --debug cargo-nextest && cargo thorough --test sandbox
         env:
           ORRERY_REQUIRE_TOOLS: 1
